@@ -46,7 +46,7 @@ final class NeededWork {
   void addInstance(ComponentState instance, boolean isStillLoaded) {
     instance.attempts().oldestFirst().stream()
         .filter(holder -> isStillLoaded || holder.attempt() > 1)
-        .forEach(holder -> tasks.add(holder.task().value()));
+        .forEach(holder -> addTask(holder.task().value()));
   }
 
   /** A schedule would start an open run again if that were gone. */
@@ -67,8 +67,10 @@ final class NeededWork {
     }
   }
 
-  void addOpenTask(String task) {
+  /** Keeps a task, and the others with its key, of which one may have replaced its result. */
+  void addTask(String task) {
     tasks.add(task);
+    addStep(task);
   }
 
   void addRun(String run, StepsRecorded recorded) {
@@ -88,7 +90,7 @@ final class NeededWork {
 
   private void addPlan(JobPlan plan) {
     plan.pages().forEach(page -> pages.add(page.digest().hex()));
-    plan.template().work().options().predecessors().forEach(task -> tasks.add(task.value()));
+    plan.template().work().options().predecessors().forEach(task -> addTask(task.value()));
   }
 
   private void addStep(String task) {

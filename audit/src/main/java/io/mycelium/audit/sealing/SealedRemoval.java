@@ -175,7 +175,7 @@ public final class SealedRemoval {
   private void removeJobs() {
     JournalCopies.forEachId(
         after -> journal.openIds(Retained.prefixOf(TaskActor.KEY), after, PAGE),
-        id -> needed.addOpenTask(Retained.nameOf(id)));
+        id -> needed.addTask(Retained.nameOf(id)));
     forEachId(
         JobActor.KEY,
         id -> {

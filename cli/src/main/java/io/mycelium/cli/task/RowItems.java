@@ -2,7 +2,6 @@ package io.mycelium.cli.task;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.distribution.bundle.OperationArguments;
-import io.mycelium.distribution.bundle.WrittenJson;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
@@ -144,8 +143,7 @@ final class RowItems {
   }
 
   private byte[] input(Row row) {
-    Stream<String> cells =
-        row.arguments().entrySet().stream().map(cell -> argument(cell.getKey(), cell.getValue()));
+    Stream<String> cells = OperationArguments.ofTexts(inputs.declared(), row.arguments()).stream();
     byte[] input = inputs.encoder().apply(Stream.concat(fields.stream(), cells).toList());
     if (input.length > TaskContext.MAX_INPUT_BYTES) {
       throw new RefusedException(
@@ -153,11 +151,6 @@ final class RowItems {
               .formatted(input.length, TaskContext.MAX_INPUT_BYTES));
     }
     return input;
-  }
-
-  /** A string, unless the operation declares another type. */
-  private String argument(String column, String cell) {
-    return inputs.guessesTypes() ? column + ":=" + WrittenJson.quoted(cell) : column + "=" + cell;
   }
 
   private Stream<JobItem> items(List<FileTransfers.Stored> stored, Consumer<String> status) {

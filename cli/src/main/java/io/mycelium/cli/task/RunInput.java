@@ -22,9 +22,13 @@ import java.util.stream.Stream;
  * Reads the {@code key=value} arguments of an operation that the fleet describes.
  *
  * @param encoder makes the input of all arguments
- * @param guessesTypes false if the operation declares the types of its inputs
+ * @param declared the operation's inputs with their types, if it declares them
  */
-record RunInput(Function<List<String>, byte[]> encoder, boolean guessesTypes) {
+record RunInput(Function<List<String>, byte[]> encoder, Optional<String> declared) {
+  boolean guessesTypes() {
+    return declared.isEmpty();
+  }
+
   /** Asks the fleet for a component's operations, and returns the reader of one's arguments. */
   static RunInput reader(ApiClient client, String component, String versions, String operation) {
     ComponentId id = Refusals.ofIllegal(() -> new ComponentId(component));
@@ -35,12 +39,12 @@ record RunInput(Function<List<String>, byte[]> encoder, boolean guessesTypes) {
     JsonNode known = versions.equals("*") ? operations : MissingNode.getInstance();
     return new RunInput(
         fields -> Refusals.ofIllegal(() -> of(known, operation, fields)),
-        !known.path(operation).path("inputs").isTextual());
+        Optional.ofNullable(known.path(operation).path("inputs").textValue()));
   }
 
   /** The same reader, with an input that does not depend on the order of the arguments. */
   RunInput sorted() {
-    return new RunInput(fields -> encoder.apply(fields.stream().sorted().toList()), guessesTypes);
+    return new RunInput(fields -> encoder.apply(fields.stream().sorted().toList()), declared);
   }
 
   /** Makes the input, and prints the warnings about it. */
@@ -52,7 +56,7 @@ record RunInput(Function<List<String>, byte[]> encoder, boolean guessesTypes) {
 
   /** The warnings about these arguments, and about an input that has them. */
   List<String> warnings(List<String> fields, byte[] input) {
-    return guessesTypes
+    return guessesTypes()
         ? Stream.concat(
                 fields.stream().map(OperationArguments::warning).flatMap(Optional::stream),
                 FieldVariables.ofInput(input).conflicts().stream())

@@ -138,7 +138,8 @@ final class EachOptionsTest {
                 .toArray(String[]::new));
     RunInput inputs =
         new RunInput(
-            all -> Refusals.ofIllegal(() -> OperationArguments.input(Optional.empty(), all)), true);
+            all -> Refusals.ofIllegal(() -> OperationArguments.input(Optional.empty(), all)),
+            Optional.empty());
     host.each.read(inputs, fields).stream()
         .apply(List.of(), _ -> {})
         .forEach(item -> text.append(new String(Objects.requireNonNull(item.input()), UTF_8)));

@@ -57,7 +57,7 @@ final class RowItemsTest {
     return host.each.read(
         new RunInput(
             fields -> Refusals.ofIllegal(() -> OperationArguments.input(declared, fields)),
-            declared.isEmpty()),
+            declared),
         host.fields);
   }
 
@@ -97,7 +97,8 @@ final class RowItemsTest {
 
   @Test
   void declaredInputs_giveTheirTypes_andRefuseOtherColumns() throws IOException {
-    declared = Optional.of("name:text n:number");
+    declared = Optional.of("name:text n?:number");
+    assertThat(shown(read("name,n\n007,"))).containsExactly("007 {\"name\":\"007\"} [] []");
 
     assertThat(shown(read("name,n\n007,5")))
         .containsExactly("007 {\"n\":5,\"name\":\"007\"} [] []");

@@ -198,6 +198,10 @@ final class PipelineReader {
     if (each.isEmpty()) {
       throw list.refusal("it is empty; name a source, or remove this field");
     }
+    if (each.size() > 1 && each.getFirst().source().optional()) {
+      throw list.refusal(
+          "the first source makes the items, so it can't be optional; put another one first");
+    }
     return each;
   }
 

@@ -182,7 +182,7 @@ final class StepItems {
   }
 
   private void requireAllTaken() {
-    if (first().source.partial() || first().source.optional()) {
+    if (first().source.partial()) {
       return;
     }
     taken.forEach(

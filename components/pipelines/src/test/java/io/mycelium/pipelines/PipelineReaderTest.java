@@ -46,6 +46,7 @@ final class PipelineReaderTest {
           steps:\\n  a: {run: x/y, each: {rows: input}}           | the field 'name' is missing
           steps:\\n  a: {run: x/y, each: {row: input, name: n}}   | Did you mean 'rows'?
           steps:\\n  a: {run: x/y, each: {gather: input, depth: 0}} | give a number from 1 to 8
+          steps:\\n  a: {run: x/y, each: [optional input/a/*/, input/b/*/]} | put another one first
           steps:\\n  a: {run: x/y, item-as: n}                    | the step has no items
           steps:\\n  a: {run: x/y, parallel: 0}                   | give a number from 1 to 1000
           steps:\\n  a: {run: x/y, reuse: maybe}                  | neither true nor false

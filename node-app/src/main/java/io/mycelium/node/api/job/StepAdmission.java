@@ -93,11 +93,23 @@ public final class StepAdmission {
               declared, Stream.concat(step.arguments().stream(), own.stream()).sorted().toList()));
     }
 
-    /** Without reuse, the run stands for the arguments, so that an id tells nothing about them. */
-    public Digest key(Steps.Step step, String item, Work own, TaskId run) {
-      return whyNotReused.isEmpty()
-          ? asker.recipe().key(own, asker.erasable() ? Recipe.ERASABLE : "")
-          : asker.recipe().key(own.withInput(new byte[0]), run + "\n" + step.name() + "\n" + item);
+    /**
+     * Without reuse, the run stands for the step's arguments, so that an id tells nothing about
+     * them. An item's own can differ after a retry, so they count; erasable ones by the request.
+     */
+    public Digest key(Steps.Step step, Steps.Item item, Work own, TaskId run) {
+      if (whyNotReused.isEmpty()) {
+        return asker.recipe().key(own, asker.erasable() ? Recipe.ERASABLE : "");
+      }
+      String arguments =
+          item.arguments().isEmpty()
+              ? ""
+              : "\n" + (asker.erasable() ? asker.trace() : Recipe.digest(item.arguments()).hex());
+      return asker
+          .recipe()
+          .key(
+              own.withInput(new byte[0]),
+              run + "\n" + step.name() + "\n" + item.name() + arguments);
     }
   }
 

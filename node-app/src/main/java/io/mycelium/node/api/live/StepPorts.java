@@ -286,7 +286,7 @@ public final class StepPorts {
       } catch (IllegalArgumentException e) {
         return status(Launch.failed(String.valueOf(e.getMessage())), "", false, List.of());
       }
-      Digest key = admitted.key(step, item.name(), work, run);
+      Digest key = admitted.key(step, item, work, run);
       SharedTasks.Found found;
       try {
         found =
