@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -127,7 +128,7 @@ final class ScheduleAddCommand extends FleetCommand {
     RunInput inputs =
         file == null
             ? RunInput.reader(client, component, versions, operation)
-            : new RunInput(_ -> InputFile.read(file, false), true);
+            : new RunInput(_ -> InputFile.read(file, false), Optional.empty());
     EachOptions.Items items = isJob ? each.read(inputs, fields) : null;
     TaskTemplate task =
         template(client, items == null ? inputs.read(fields, err()) : items.commonInput());
