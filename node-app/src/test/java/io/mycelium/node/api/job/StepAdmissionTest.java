@@ -16,6 +16,7 @@ import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.node.api.reuse.SharedTasks;
 import io.mycelium.node.api.task.TaskBodies;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class StepAdmissionTest {
             work,
             Optional.empty(),
             "it can use the network",
-            Deadline.now());
+            Deadline.after(Duration.ZERO));
     Steps.Item item = new Steps.Item("t1", List.of(), Map.of("rate", rate));
     return admitted.key(STEP, item, admitted.work(STEP, item), new TaskId("run"));
   }
