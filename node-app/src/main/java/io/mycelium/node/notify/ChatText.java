@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Summarizes notices for Slack and Mattermost. Any text that a user may have chosen stands in a
- * code span, without the characters that could end the span or make a mention or a link.
+ * Summarizes notices for chats such as Slack. Any text that a user may have chosen stands in a code
+ * span, without the characters that could end the span or make a mention or a link.
  */
 final class ChatText {
   /** Of more notices of one kind, the message names only the first subjects. */
@@ -20,8 +20,8 @@ final class ChatText {
 
   private static final int MAX_NAMED = 10;
 
-  /** Below the 4,000 characters after which a chat may split a message. */
-  private static final int MAX_LENGTH = 3_500;
+  /** With the last line, below the 2,000 characters that Discord takes. */
+  private static final int MAX_LENGTH = 1_900;
 
   private static final int MAX_SPAN_LENGTH = 400;
 
@@ -35,6 +35,9 @@ final class ChatText {
           kind.size() > MAX_SINGLE
               ? summary(kind)
               : kind.stream().map(ChatText::single).collect(Collectors.joining("\n"));
+      if (kind.size() > 1 && text.length() + lines.length() > MAX_LENGTH) {
+        lines = summary(kind);
+      }
       if (text.length() + lines.length() > MAX_LENGTH) {
         omitted += kind.size();
       } else {

@@ -3,6 +3,7 @@ package io.mycelium.node.notify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.fleet.api.Json;
+import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
@@ -19,18 +20,21 @@ import javax.crypto.spec.SecretKeySpec;
  */
 record Message(String id, String body) {
   private static final String HMAC = "HmacSHA256";
+  private static final String GOOGLE_CHAT = "chat.googleapis.com";
   private static final int SHORT_FLEET_LENGTH = 12;
 
-  static Message of(Webhook hook, String fleet, List<Notice> notices) {
+  static Message of(Webhook hook, URI url, String fleet, List<Notice> notices) {
     Map<String, Object> body = new LinkedHashMap<>();
     if (hook.format().equals(Webhook.TEXT)) {
       body.put(
           "text",
           ChatText.of(fleet.substring(0, Math.min(fleet.length(), SHORT_FLEET_LENGTH)), notices));
-      // Slack would otherwise link host names, and fetch them.
-      body.put("parse", "none");
-      body.put("unfurl_links", false);
-      body.put("unfurl_media", false);
+      // Slack would otherwise link host names, and fetch them. Google Chat refuses unknown fields.
+      if (!GOOGLE_CHAT.equalsIgnoreCase(url.getHost())) {
+        body.put("parse", "none");
+        body.put("unfurl_links", false);
+        body.put("unfurl_media", false);
+      }
     } else {
       body.put("fleet", fleet);
       body.put("webhook", hook.name());
@@ -39,6 +43,11 @@ record Message(String id, String body) {
     return new Message(
         "msg_" + Notice.idOf(hook.name(), notices.stream().map(Notice::id).toList()),
         Json.write(body));
+  }
+
+  /** Whether a body is in the format for chats. */
+  static boolean isText(String body) {
+    return Json.readObject(body.getBytes(UTF_8), "a message").has("text");
   }
 
   private static Map<String, Object> event(Notice notice) {

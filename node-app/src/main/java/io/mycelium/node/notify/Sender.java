@@ -25,7 +25,12 @@ public record Sender(Webhooks webhooks, Transport transport, String fleet, Insta
     if (url.isEmpty() || key.isEmpty()) {
       return Optional.of(NO_KEY);
     }
-    Message message = Message.of(hook, fleet, notices);
-    return transport.post(url.get(), message.headers(key.get(), clock.instant()), message.body());
+    try {
+      Message message = Message.of(hook, url.get(), fleet, notices);
+      return transport.post(url.get(), message.headers(key.get(), clock.instant()), message.body());
+    } catch (RuntimeException e) {
+      // Its message may quote the URL.
+      return Optional.of("sending failed with " + e.getClass().getName());
+    }
   }
 }

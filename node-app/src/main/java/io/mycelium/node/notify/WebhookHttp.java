@@ -37,8 +37,11 @@ public record WebhookHttp(Proxies proxies, Duration limit) implements Sender.Tra
       HttpResponse<InputStream> answer =
           client.send(
               request(url, headers, body, proxy), HttpResponse.BodyHandlers.ofInputStream());
-      answer.body().close();
-      return refusal(answer.statusCode()).map(why -> why + route);
+      // A refused tunnel has no body.
+      if (answer.body() != null) {
+        answer.body().close();
+      }
+      return refusal(answer.statusCode(), Message.isText(body)).map(why -> why + route);
     } catch (IOException | IllegalArgumentException e) {
       return Optional.of(reason(e) + route);
     } catch (InterruptedException e) {
@@ -67,11 +70,14 @@ public record WebhookHttp(Proxies proxies, Duration limit) implements Sender.Tra
     return request.build();
   }
 
-  private static Optional<String> refusal(int status) {
+  private static Optional<String> refusal(int status, boolean text) {
     String advice =
         switch (status) {
           case 301, 302, 303, 307, 308 -> "; redirects are not followed, so give the final URL";
-          case 400 -> "; Slack and Mattermost need --format text";
+          case 400 ->
+              text
+                  ? "; check the URL, which for Discord must end with /slack"
+                  : "; Slack, Mattermost and other chats need --format text";
           case 407 -> "; put the proxy's USER:PASSWORD into its address in HTTPS_PROXY";
           default -> "";
         };

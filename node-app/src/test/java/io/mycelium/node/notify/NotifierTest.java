@@ -11,11 +11,13 @@ import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -160,6 +162,45 @@ final class NotifierTest {
     assertThat(text).doesNotContain("@channel", "<", ">", "://", reversal).contains("app@1.0");
     assertThat(text.replaceAll("`[^`\n]+`", ""))
         .isEqualTo("Mycelium fleet \nProblem : , since \n\nRemedy: ");
+  }
+
+  @Test
+  void chatText_ofLongProblems_fitsDiscord_andNamesThem() {
+    String words = "x".repeat(400);
+    List<Notice> notices =
+        IntStream.range(0, 3)
+            .mapToObj(job -> ProblemCode.JOB_FAILED.of("job-" + job, Instant.EPOCH, words, words))
+            .map(problem -> Notice.of(BEGAN, problem, Instant.EPOCH))
+            .toList();
+
+    assertThat(ChatText.of("fleet", notices)).hasSizeLessThan(2_000).contains("job-0", "job-2");
+  }
+
+  @Test
+  void message_forGoogleChat_hasOnlyItsText() {
+    Webhook hook = fleet.add("chat", "text");
+    List<Notice> notices = List.of(Notice.of(BEGAN, FakeFleet.down(1), Instant.EPOCH));
+    Function<String, String> body = url -> Message.of(hook, URI.create(url), "f", notices).body();
+
+    assertThat(body.apply("https://chat.googleapis.com/v1/spaces/a"))
+        .matches(Message::isText)
+        .doesNotContain("parse", "unfurl");
+    assertThat(body.apply(FakeFleet.URL)).matches(Message::isText).contains("parse", "unfurl");
+  }
+
+  @Test
+  void send_thatThrows_isAFailure_withoutTheExceptionsWords() {
+    Sender.Transport broken =
+        (url, _, _) -> {
+          throw new IllegalStateException(url.toString());
+        };
+
+    assertThat(
+            new Sender(fleet.webhooks, broken, "fleet", () -> Instant.EPOCH)
+                .send(fleet.add("ops", "json"), List.of())
+                .orElseThrow())
+        .contains("IllegalStateException")
+        .doesNotContain("s3cret");
   }
 
   private void addMonitor() {

@@ -8,15 +8,18 @@ import com.sun.net.httpserver.HttpServer;
 import io.mycelium.distribution.source.access.Proxies;
 import io.mycelium.distribution.source.access.ProxySettings;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +96,45 @@ final class WebhookHttpTest {
     assertThat(post("http://chat.invalid/200", Map.of("HTTP_PROXY", "http://u:p@" + address)))
         .isEmpty();
     assertThat(asked).containsExactly("http://chat.invalid/200 null Basic dTpw");
+  }
+
+  @Test
+  void post_whoseTunnelNeedsALogin_namesTheProxy() throws IOException {
+    try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread.ofVirtual().start(new FutureTask<>(() -> refuse(proxy)));
+
+      assertThat(
+              post(
+                      "https://chat.invalid/hook",
+                      Map.of("HTTPS_PROXY", "http://u:s3cret@127.0.0.1:" + proxy.getLocalPort()))
+                  .orElseThrow())
+          .contains("407", "HTTPS_PROXY")
+          .doesNotContain("s3cret");
+    }
+  }
+
+  private static long refuse(ServerSocket proxy) throws IOException {
+    try (Socket client = proxy.accept()) {
+      client
+          .getOutputStream()
+          .write(
+              "HTTP/1.1 407 No\r\nProxy-Authenticate: Basic realm=\"a\"\r\nContent-Length: 0\r\n\r\n"
+                  .getBytes(UTF_8));
+      return client.getInputStream().transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  @Test
+  void post_thatIsABadRequest_getsTheAdviceForItsFormat() {
+    WebhookHttp http =
+        new WebhookHttp(new Proxies(ProxySettings.DEFAULT, _ -> null), Duration.ofSeconds(20));
+    URI url = URI.create("http://" + address + "/400");
+
+    assertThat(http.post(url, Map.of(), "{\"fleet\":\"a\"}").orElseThrow())
+        .contains("--format text");
+    assertThat(http.post(url, Map.of(), "{\"text\":\"a\"}").orElseThrow())
+        .contains("/slack")
+        .doesNotContain("--format text");
   }
 
   @Test
