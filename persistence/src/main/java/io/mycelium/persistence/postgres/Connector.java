@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,12 @@ final class Connector {
 
   private static final String UNREACHABLE = "08001";
   private static final String POOLER_REFUSED = "08P01";
+  private static final String BAD_SETTING = "22023";
+  private static final String TOO_MANY = "53300";
+
+  /** The states with which PostgreSQL, PgBouncer and Supavisor refuse one client too many. */
+  private static final List<String> MAYBE_FULL = List.of(TOO_MANY, POOLER_REFUSED, "XX000");
+
   private static final int CONNECT_SECONDS = 3;
 
   /** More than the time for which a write waits for its turn. */
@@ -41,6 +48,7 @@ final class Connector {
     List<String> servers = address.contactPoints();
     List<String> reasons = new ArrayList<>();
     boolean refused = false;
+    boolean full = false;
     int first = last;
     for (int i = 0; i < servers.size(); i++) {
       int index = (first + i) % servers.size();
@@ -51,9 +59,12 @@ final class Connector {
       } catch (SQLException e) {
         reasons.add(servers.get(index) + " " + explain(e));
         refused |= isRefusedLogin(e);
+        full |= MAYBE_FULL.contains(String.valueOf(e.getSQLState()));
       }
     }
-    throw new SQLException(String.join("; ", reasons), refused ? REFUSED : UNREACHABLE);
+    String why = String.join("; ", reasons);
+    String state = refused ? REFUSED : UNREACHABLE;
+    throw full ? new SQLTransientConnectionException(why, state) : new SQLException(why, state);
   }
 
   private Connection connect(String server, String password) throws SQLException {
@@ -63,7 +74,8 @@ final class Connector {
     try (Statement statement = connection.createStatement();
         ResultSet standby = statement.executeQuery("SELECT pg_is_in_recovery()")) {
       if (standby.next() && standby.getBoolean(1)) {
-        throw new SQLException("is a standby; promote it, or name the primary in the address");
+        throw new SQLException(
+            "is a standby; promote it, or name the primary in the address, which needs a name or IP address for each server");
       }
       return connection;
     } catch (SQLException e) {
@@ -117,6 +129,15 @@ final class Connector {
     if (failure.getSQLState().equals("3D000")) {
       return "has no database '%s'; correct its name, or create it with 'createdb --owner %s %s'"
           .formatted(address.database(), address.user(), address.database());
+    }
+    if (failure.getSQLState().equals(BAD_SETTING)) {
+      // The driver sends the JVM's zone with each login, and has no option for another.
+      return "refused a setting (%s); if it lacks this machine's time zone, run Mycelium with TZ=UTC, since the journal needs no zone"
+          .formatted(said);
+    }
+    if (failure.getSQLState().equals(TOO_MANY)) {
+      return "is full (%s); allow %d connections for each node and some for commands, or add a lower connections=NUMBER to the address"
+          .formatted(said, address.connections());
     }
     if (failure.getCause() instanceof SSLException
         || failure.getCause() instanceof GeneralSecurityException) {

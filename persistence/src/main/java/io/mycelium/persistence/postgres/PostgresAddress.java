@@ -25,6 +25,7 @@ public record PostgresAddress(
   static final String SSL_MODE = "sslmode";
   static final String AUTHORITIES = "sslrootcert";
   static final String CHANNEL_BINDING = "channel_binding";
+  static final String CONNECTIONS = "connections";
 
   /** The value of {@link #AUTHORITIES} for those of the system. */
   static final String SYSTEM = "system";
@@ -61,9 +62,14 @@ public record PostgresAddress(
             "'%s' can't be the schema: use up to 63 small letters, digits and '_', and begin with neither a digit nor 'pg_'"
                 .formatted(value));
       }
+    } else if (name.equals(CONNECTIONS)) {
+      if (!value.matches("[3-9]|[1-9][0-9]")) {
+        throw new IllegalArgumentException(
+            "%s is '%s'; use a number from 3 to 99".formatted(name, value));
+      }
     } else if (!name.equals(AUTHORITIES)) {
       throw new IllegalArgumentException(
-          "a journal address can't have the parameter '%s'; it takes schema, sslmode, sslrootcert, channel_binding, user and password"
+          "a journal address can't have the parameter '%s'; it takes schema, connections, sslmode, sslrootcert, channel_binding, user and password"
               .formatted(name));
     }
   }
@@ -71,6 +77,11 @@ public record PostgresAddress(
   /** The schema with the journal's tables. */
   public String schema() {
     return parameters.getOrDefault(SCHEMA, "mycelium");
+  }
+
+  /** The most connections of one node. */
+  int connections() {
+    return Integer.parseInt(parameters.getOrDefault(CONNECTIONS, "7"));
   }
 
   /** The PEM file with the authorities that TLS trusts, if the address names one. */

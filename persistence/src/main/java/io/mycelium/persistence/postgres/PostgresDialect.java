@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 
 /** Talks to PostgreSQL, and remembers the newest event that it must have. */
 final class PostgresDialect implements SqlDialect {
-  private static final int MAX_SESSIONS = 6;
   private static final String LOCK_TIMEOUT = "55P03";
   private static final String TAKE_TURN = "SELECT JOURNAL.take_turn()";
   private static final String APPEND = "SELECT JOURNAL.append(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
@@ -128,6 +127,7 @@ final class PostgresDialect implements SqlDialect {
 
   @Override
   public int maxSessions() {
-    return MAX_SESSIONS;
+    // The writer has a pool of its own, and uses one session.
+    return address.connections() - 1;
   }
 }

@@ -63,6 +63,7 @@ final class PostgresHealth {
             + "; "
             + (risks.isEmpty()
                 ? "every write is on the disk of a standby too"
-                : String.join("; ", risks)));
+                : String.join("; ", risks)
+                    + "; a provider's storage may give this safety instead, which these settings do not show"));
   }
 }

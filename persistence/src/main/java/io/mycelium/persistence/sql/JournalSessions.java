@@ -1,20 +1,36 @@
 package io.mycelium.persistence.sql;
 
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/** A pool of journal sessions. A session that failed is discarded. */
+/**
+ * A pool of journal sessions. A session that failed is discarded, and so are those that only a
+ * burst has needed. If the server has no room for another, a call waits for an open one.
+ */
 public final class JournalSessions implements AutoCloseable {
   private static final long CHECK_AFTER_IDLE_NANOS = 500_000_000L;
+  private static final long CLOSE_AFTER_IDLE_NANOS = 30_000_000_000L;
+  private static final int RECHECK_MS = 50;
   private static final int TURN_LIMIT_SECONDS = 10;
 
   private final SqlDialect dialect;
   private final LongSupplier nanos;
   private final Semaphore free;
   private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
+
+  /** Passes a session to the call that has waited longest for one. */
+  private final SynchronousQueue<JournalSession> returned = new SynchronousQueue<>(true);
+
+  /** The sessions that are open, or are being opened. */
+  private final AtomicInteger open = new AtomicInteger();
+
   private volatile boolean closed;
 
   private record Idle(JournalSession session, long sinceNanos) {}
@@ -63,9 +79,13 @@ public final class JournalSessions implements AutoCloseable {
                 .formatted(dialect.maxSessions(), TURN_LIMIT_SECONDS));
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SQLException("the wait for a connection was interrupted", e);
+      throw interrupted(e);
     }
+  }
+
+  private static SQLException interrupted(InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new SQLException("the wait for a connection was interrupted", e);
   }
 
   private <T> T use(JournalSession session, SqlWork<T> work) throws SQLException {
@@ -79,11 +99,29 @@ public final class JournalSessions implements AutoCloseable {
       throw e;
     } finally {
       if (healthy && !closed) {
-        idle.push(new Idle(session, nanos.getAsLong()));
+        keep(session);
       } else {
-        session.close();
+        discard(session);
       }
     }
+  }
+
+  private void keep(JournalSession session) {
+    long now = nanos.getAsLong();
+    if (!returned.offer(session)) {
+      idle.push(new Idle(session, now));
+    }
+    Idle oldest = idle.peekLast();
+    if (oldest != null
+        && now - oldest.sinceNanos() > CLOSE_AFTER_IDLE_NANOS
+        && idle.remove(oldest)) {
+      discard(oldest.session());
+    }
+  }
+
+  private void discard(JournalSession session) {
+    open.decrementAndGet();
+    session.close();
   }
 
   private JournalSession borrow() throws SQLException {
@@ -93,16 +131,46 @@ public final class JournalSessions implements AutoCloseable {
       if (fresh || next.session().answers()) {
         return next.session();
       }
-      next.session().close();
+      discard(next.session());
       // The others are older, and a silent server would cost a timeout for each.
       closeIdle();
     }
-    return dialect.connect();
+    try {
+      return connect();
+    } catch (SQLTransientConnectionException full) {
+      return awaitOwn().orElseThrow(() -> full);
+    }
+  }
+
+  private JournalSession connect() throws SQLException {
+    open.incrementAndGet();
+    try {
+      return dialect.connect();
+    } catch (SQLException | RuntimeException e) {
+      open.decrementAndGet();
+      throw e;
+    }
+  }
+
+  private Optional<JournalSession> awaitOwn() throws SQLException {
+    try {
+      for (int ms = 0; ms < TURN_LIMIT_SECONDS * 1_000 && open.get() > 0; ms += RECHECK_MS) {
+        Idle next = idle.poll();
+        JournalSession session =
+            next != null ? next.session() : returned.poll(RECHECK_MS, TimeUnit.MILLISECONDS);
+        if (session != null) {
+          return Optional.of(session);
+        }
+      }
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
   }
 
   private void closeIdle() {
     for (Idle next = idle.poll(); next != null; next = idle.poll()) {
-      next.session().close();
+      discard(next.session());
     }
   }
 

@@ -9,7 +9,11 @@ import java.util.Map;
 
 /** The steps of a journal's client that differ between SQL databases. */
 public interface SqlDialect {
-  /** Opens a session. */
+  /**
+   * Opens a session.
+   *
+   * @throws java.sql.SQLTransientConnectionException if the server may have no room for another
+   */
   JournalSession connect() throws SQLException;
 
   /** Adds the events and their changes of openness in one transaction, which is then durable. */

@@ -124,7 +124,8 @@ final class PostgresUrlTest {
     settings.put(name, value);
 
     assertThat(PostgresHealth.judge("db", settings, true))
-        .matches(health -> health.usable() && !health.durable() && health.text().contains(says));
+        .matches(health -> health.usable() && !health.durable() && health.text().contains(says))
+        .matches(health -> health.text().contains("a provider's storage"));
   }
 
   @Test
