@@ -9,6 +9,7 @@ from typing import Any
 
 from ._credentials import Address
 from ._errors import RefusedError
+from ._routes import Routes
 
 _WORKER = re.compile(r"mycelium://[^/]+/worker/.*")
 
@@ -29,13 +30,14 @@ class Trust:
             )
         self._or_system = or_system
         self._context: ssl.SSLContext | None = None
+        self._routes = Routes()
 
     def connect(self, node: Address, seconds: float) -> socket.socket:
         if not node.is_secure:
-            return _connect(node, seconds)
+            return self._routes.connect(node, seconds)
         self._context = self._context or self._context_for(node, seconds)
         try:
-            secure = _handshake(self._context, node, seconds)
+            secure = _handshake(self._routes, self._context, node, seconds)
         except ssl.SSLCertVerificationError as e:
             raise _untrusted(node, e.verify_message) from None
         certificate: Any = secure.getpeercert()
@@ -47,7 +49,7 @@ class Trust:
     def _context_for(self, node: Address, seconds: float) -> ssl.SSLContext:
         if not self._digest:
             return ssl.create_default_context()
-        authority = _authority_of(node, seconds)
+        authority = _authority_of(self._routes, node, seconds)
         shown = hashlib.sha256(authority).hexdigest()
         if shown == self._digest:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -59,12 +61,12 @@ class Trust:
         raise _untrusted(node, f"its authority has the digest {shown}, expected {self._digest}")
 
 
-def _authority_of(node: Address, seconds: float) -> bytes:
+def _authority_of(routes: Routes, node: Address, seconds: float) -> bytes:
     """The last certificate that a server shows. The connection serves for nothing else."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
-    with _handshake(context, node, seconds) as unverified:
+    with _handshake(routes, context, node, seconds) as unverified:
         if sys.version_info >= (3, 13):
             return unverified.get_unverified_chain()[-1]
         # Python 3.10 to 3.12 have the method only on this inner object.
@@ -72,15 +74,15 @@ def _authority_of(node: Address, seconds: float) -> bytes:
         return ssl.PEM_cert_to_DER_cert(chain[-1].public_bytes())
 
 
-def _connect(node: Address, seconds: float) -> socket.socket:
-    plain = socket.create_connection((node.host, node.port), seconds)
-    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    return plain
-
-
-def _handshake(context: ssl.SSLContext, node: Address, seconds: float) -> ssl.SSLSocket:
-    with _connect(node, seconds) as plain:
-        return context.wrap_socket(plain, server_hostname=node.host)
+def _handshake(
+    routes: Routes, context: ssl.SSLContext, node: Address, seconds: float
+) -> ssl.SSLSocket:
+    with routes.connect(node, seconds) as plain:
+        try:
+            return context.wrap_socket(plain, server_hostname=node.host)
+        except OSError:
+            routes.forget(node)
+            raise
 
 
 def _untrusted(node: Address, why: str) -> RefusedError:

@@ -7,11 +7,15 @@ import io.mycelium.cli.RootCommand;
 import io.mycelium.cli.demo.DemoCommand;
 import io.mycelium.cli.dev.DevCommand;
 import io.mycelium.cli.startup.StartupCacheCommand;
+import io.mycelium.distribution.source.access.Environment;
 import io.mycelium.distribution.source.access.Proxies;
+import io.mycelium.distribution.source.access.ProxySettings;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.HttpClients;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.egress.CommandRoutes;
+import io.mycelium.machine.egress.Egress;
 import io.mycelium.machine.settings.TrustStore;
 import io.mycelium.machine.warden.HeapShrinker;
 import io.mycelium.machine.warden.NodeChannel;
@@ -58,6 +62,8 @@ public final class Mycelium {
       // Nearly every command reads JSON, and Jackson's start takes as long as building the parser.
       Thread.ofPlatform().daemon().start(Mycelium::startJackson);
     }
+    HttpClients.findRoutesWith(
+        new CommandRoutes(new Egress(ProxySettings.DEFAULT, Environment.SYSTEM)));
     int code = ProcessConsole.execute(commandLineFor(arguments), arguments);
     HttpClients.closeAll();
     return code;

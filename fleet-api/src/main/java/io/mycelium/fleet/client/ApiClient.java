@@ -274,6 +274,8 @@ public final class ApiClient {
         try {
           return attempt.on(node);
         } catch (IOException e) {
+          String route = HttpClients.routes().note(node);
+          HttpClients.routes().forget(node);
           sent |=
               !(e instanceof ConnectException
                   || e instanceof SSLHandshakeException
@@ -285,9 +287,9 @@ public final class ApiClient {
             }
             String message =
                 e instanceof SSLHandshakeException
-                    ? "%s is not trusted: %s; see 'mycelium login --help'"
-                        .formatted(node, e.getMessage())
-                    : "%s does not answer: %s".formatted(node, RefusedException.reason(e));
+                    ? "%s is not trusted: %s%s; see 'mycelium login --help'"
+                        .formatted(node, e.getMessage(), route)
+                    : "%s does not answer: %s%s".formatted(node, RefusedException.reason(e), route);
             throw sent ? new UndecidedException(message, e) : new RefusedException(message, e);
           }
         }
@@ -365,9 +367,13 @@ public final class ApiClient {
 
   private InputStream open(HttpRequest.Builder request) throws IOException, InterruptedException {
     HttpResponse<InputStream> response =
-        http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+        http.send(
+            HttpClients.routes().withLogin(request), HttpResponse.BodyHandlers.ofInputStream());
     if (response.statusCode() == 200) {
       return response.body();
+    }
+    if (response.body() == null) {
+      throw new ConnectException("the proxy has refused the login");
     }
     try (InputStream body = response.body()) {
       throw refusal(response.statusCode(), whole(body));

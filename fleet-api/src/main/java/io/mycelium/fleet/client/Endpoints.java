@@ -1,6 +1,7 @@
 package io.mycelium.fleet.client;
 
 import io.mycelium.fleet.routes.NodesApi;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -80,7 +81,9 @@ final class Endpoints {
     int open = 0;
     while (next.hasNext() || open > 0) {
       if (next.hasNext()) {
-        probe(next.next(), answers);
+        URI node = next.next();
+        // The search for its route may take as long as the probe.
+        Thread.startVirtualThread(() -> probe(node, answers));
         open++;
       }
       Optional<URI> answer = answers.poll(STAGGER.toMillis(), TimeUnit.MILLISECONDS);
@@ -97,17 +100,23 @@ final class Endpoints {
 
   // Any status counts: an overloaded node that answers 429 is alive.
   private void probe(URI node, BlockingQueue<Optional<URI>> answers) {
-    HttpRequest request =
-        HttpRequest.newBuilder(node.resolve(NodesApi.GET_LIVENESS.name().path()))
-            .timeout(patience)
-            .build();
-    var _ =
-        http.sendAsync(
-                request,
-                _ -> {
-                  answers.add(Optional.of(node));
-                  return HttpResponse.BodySubscribers.discarding();
-                })
-            .whenComplete((_, _) -> answers.add(Optional.empty()));
+    try {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(node.resolve(NodesApi.GET_LIVENESS.name().path()))
+              .timeout(patience);
+      var _ =
+          http.send(
+              HttpClients.routes().withLogin(request),
+              _ -> {
+                answers.add(Optional.of(node));
+                return HttpResponse.BodySubscribers.discarding();
+              });
+    } catch (IOException | IllegalArgumentException e) {
+      HttpClients.routes().forget(node);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      answers.add(Optional.empty());
+    }
   }
 }

@@ -5,6 +5,7 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLContext;
@@ -15,7 +16,18 @@ public final class HttpClients {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
   private static final Set<HttpClient> OPEN = Collections.newSetFromMap(new WeakHashMap<>());
 
+  private static volatile ApiRoutes routes = new ApiRoutes(_ -> Optional.empty());
+
   private HttpClients() {}
+
+  /** Lets clients use the proxies that a finder names. Call it before the first is made. */
+  public static void findRoutesWith(ApiRoutes.Finder finder) {
+    routes = new ApiRoutes(finder);
+  }
+
+  static ApiRoutes routes() {
+    return routes;
+  }
 
   /**
    * A client for these nodes alone.
@@ -23,7 +35,8 @@ public final class HttpClients {
    * @param authority the digest of the fleet's certificate authority; empty for the JDK's own list
    */
   static HttpClient of(List<URI> nodes, String authority) {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT);
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT).proxy(routes);
     if (nodes.stream().allMatch(node -> "http".equalsIgnoreCase(node.getScheme()))) {
       // The default context reads the JDK's authorities, a quarter of a short command's time.
       builder.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());

@@ -68,7 +68,7 @@ public record Egress(ProxySettings settings, Environment environment) {
     }
   }
 
-  private ProxyTunnel tunnel(URI target) throws IOException {
+  ProxyTunnel tunnel(URI target) throws IOException {
     try {
       Proxies proxies = new Proxies(settings, environment);
       URI proxy = proxies.of(target).orElseThrow();

@@ -48,8 +48,8 @@ record ProxyTunnel(URI proxy, Optional<Credentials> login) {
   private String refusal(int status, Egress.Route route) {
     // Some proxies answer a wrong password with 401.
     if (status == 407 || status == 401) {
-      return ("%s %s (status %d); put USER:PASSWORD, percent-encoded, into its address, or into"
-              + " the file of mycelium.link.proxy-login")
+      return ("%s %s (status %d); put USER:PASSWORD, percent-encoded, into its address, or for a"
+              + " worker into the file of mycelium.link.proxy-login")
           .formatted(this, login.isPresent() ? "refuses the login" : "wants a login", status);
     }
     return status / 100 == 4
