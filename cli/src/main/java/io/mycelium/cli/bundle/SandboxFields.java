@@ -52,24 +52,29 @@ final class SandboxFields {
             "image",
             access,
             (text, given) -> new ContainerImage(text, folder, chosen, given.registry()));
-    List<String> skipped = skippedScripts();
+    YamlField skipped = needingConda(CondaEnvironment.SKIP_FIELD);
+    YamlField activate = needingConda(CondaEnvironment.ACTIVATE_FIELD);
+    CondaEnvironment.Options options =
+        new CondaEnvironment.Options(
+            skipped == null ? List.of() : skipped.list("[gdk-pixbuf]"),
+            activate != null && activate.as(ProgramFolder::flag));
     var _ =
         open(
             "conda",
             access,
             (text, given) ->
                 new CondaEnvironment(
-                    folder.resolve(text), chosen, skipped, given.status(), notes::add));
+                    folder.resolve(text), chosen, options, given.status(), notes::add));
     this.platform = sources.isEmpty() ? asked : chosen;
   }
 
-  private List<String> skippedScripts() {
-    YamlField field = fields.get(CondaEnvironment.SKIP_FIELD);
+  private @Nullable YamlField needingConda(String name) {
+    YamlField field = fields.get(name);
     if (field != null && !fields.containsKey("conda")) {
       throw field.refusal(
           "it applies only to a conda environment: add 'conda', or remove this line");
     }
-    return field == null ? List.of() : field.list("[gdk-pixbuf]");
+    return field;
   }
 
   private <T extends ImageSource> @Nullable T open(
@@ -123,12 +128,15 @@ final class SandboxFields {
     return paths;
   }
 
-  /**
-   * The command of an operation that does not run in the component's folder; notes where it runs.
-   */
+  /** The command of an operation that starts a program of the image; notes where it runs. */
   Optional<List<String>> commandInImage(String name, YamlField operation) {
     YamlField command = operation.fields().get("command");
-    YamlField workdir = needingImage(operation.fields().get("workdir"));
+    boolean scratch = OperationFields.isScratch(operation);
+    YamlField workdir = scratch ? null : operation.fields().get("workdir");
+    if (workdir != null && image == null) {
+      throw workdir.refusal(
+          "a path applies only in an image: add 'image', write 'workdir: scratch', or remove this line");
+    }
     if (image == null || (command != null && workdir == null)) {
       return Optional.empty();
     }
@@ -136,7 +144,9 @@ final class SandboxFields {
       throw operation.refusal(
           "the image has no entry point, so add a command, like 'command: [sh, main.sh]'");
     }
-    workdirs.put(name, workdir == null ? image.workdir() : workdir.as(SandboxSpec::checkWorkdir));
+    if (!scratch) {
+      workdirs.put(name, workdir == null ? image.workdir() : workdir.as(SandboxSpec::checkWorkdir));
+    }
     List<String> words = command == null ? image.command() : command.list("[sh, count.sh]");
     return Optional.of(operation.checked(() -> new Program.Operation(words)).command());
   }

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.Adoptable;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
@@ -58,6 +59,7 @@ public interface SlotTasks {
    * @param standing whether a service or resident owns its task
    * @param lane whose turn it takes if it has to wait on the node
    * @param batch whether its input is a batch of a job's items
+   * @param milliCpus the thousandths of processors that it has reserved
    * @param adoption null if it ends with this incarnation
    */
   record Call(
@@ -71,6 +73,7 @@ public interface SlotTasks {
       boolean standing,
       Lane lane,
       boolean batch,
+      int milliCpus,
       @Nullable Adoption adoption) {
 
     /** An attempt of an unknown submitter. */
@@ -85,7 +88,7 @@ public interface SlotTasks {
         boolean standing) {
       this(
           holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE, false,
-          null);
+          0, null);
     }
 
     /** An attempt without files. */
@@ -97,7 +100,7 @@ public interface SlotTasks {
     public Call in(Path root) {
       return new Call(
           holder, operation, input, files, root, priority, erasable, standing, lane, batch,
-          adoption);
+          milliCpus, adoption);
     }
 
     /** Whether it resumes a {@linkplain SlotTasks#found found} attempt, and must start nothing. */
@@ -118,6 +121,7 @@ public interface SlotTasks {
           start.standing(),
           start.lane(),
           start.batch(),
+          start.milliCpus(),
           terms == null
               ? null
               : new Adoption(terms, start.milliCpus(), Duration.ofMillis(start.continueMs())));
@@ -156,6 +160,9 @@ public interface SlotTasks {
 
     /** The attempt has stored these files; its outcome follows on the same thread. */
     default void stored(AttemptFiles files) {}
+
+    /** See {@link TaskInvocation.Listener#used}. */
+    default void used(AttemptUsage usage) {}
 
     /** The node lacks disk space for the attempt; its failure follows. */
     default void outOfRoom() {}

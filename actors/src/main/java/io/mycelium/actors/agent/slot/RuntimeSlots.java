@@ -23,6 +23,7 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -365,6 +366,11 @@ public final class RuntimeSlots implements Slots {
             }
 
             @Override
+            public void used(AttemptUsage usage) {
+              listener.used(usage);
+            }
+
+            @Override
             public void outOfRoom() {
               listener.outOfRoom();
             }
@@ -398,7 +404,8 @@ public final class RuntimeSlots implements Slots {
                 false,
                 call.standing(),
                 call.lane().submitter(),
-                call.lane().job());
+                call.lane().job(),
+                call.milliCpus());
         HealthCheck check = checks.get(call.operation());
         RunningTask running =
             check == null
