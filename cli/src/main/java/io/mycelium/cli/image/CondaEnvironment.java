@@ -15,6 +15,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,8 +145,13 @@ public final class CondaEnvironment implements ImageSource {
     return String.join("\n", lines) + "\n";
   }
 
+  /** Micromamba would choose builds for the GPU and the processor of this machine. */
   private String solve(String environment) throws IOException {
-    try (WorkFolder work = new WorkFolder()) {
+    Map<String, String> plainNode = new HashMap<>(Map.of("CONDA_OVERRIDE_CUDA", ""));
+    if (subdir.endsWith("-64")) {
+      plainNode.put("CONDA_OVERRIDE_ARCHSPEC", "x86_64");
+    }
+    try (WorkFolder work = new WorkFolder(plainNode)) {
       Path wanted = Files.writeString(work.path().resolve("environment.yml"), environment);
       String plan;
       try {

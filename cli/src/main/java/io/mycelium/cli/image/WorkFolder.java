@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,15 @@ final class WorkFolder implements AutoCloseable {
   private final Thread hook = new Thread(this::delete);
   private volatile @Nullable Process running;
 
+  private final Map<String, String> defaults;
+
   WorkFolder() throws IOException {
+    this(Map.of());
+  }
+
+  /** Its programs get these variables, unless the user has set them. */
+  WorkFolder(Map<String, String> defaults) throws IOException {
+    this.defaults = defaults;
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
@@ -52,13 +61,12 @@ final class WorkFolder implements AutoCloseable {
   Ended attempt(List<String> command) throws IOException {
     Path out = path.resolve("stdout");
     Path err = path.resolve("stderr");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
+    defaults.forEach(builder.environment()::putIfAbsent);
     Process process;
     try {
-      process =
-          new ProcessBuilder(command)
-              .redirectOutput(out.toFile())
-              .redirectError(err.toFile())
-              .start();
+      process = builder.start();
     } catch (IOException e) {
       throw new IOException(
           "%s can't be started: install it on this machine, in a folder of the PATH; the nodes do not need it"
