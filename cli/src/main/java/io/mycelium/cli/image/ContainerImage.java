@@ -9,12 +9,11 @@ import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.source.ImageRegistry;
+import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.FileTransfers;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -123,10 +122,8 @@ public final class ContainerImage implements ImageSource {
       throw new IOException(
           "it is no image in the OCI format or Docker's schema 2: convert it with 'skopeo copy'");
     }
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    store.copy(descriptor, out, _ -> {});
     return Json.MAPPER.readTree(
-        ImageStore.verified(ImageStore.digest(descriptor), out.toByteArray()));
+        ImageStore.verified(ImageStore.digest(descriptor), store.configuration(descriptor)));
   }
 
   private void check(String platform) throws IOException {
@@ -223,13 +220,18 @@ public final class ContainerImage implements ImageSource {
         Path file = work.resolve("layer-" + fetched.size());
         TransferProgress progress =
             new TransferProgress(status, "a layer", fetched.size(), layers.size());
-        try (OutputStream out = Files.newOutputStream(file)) {
-          store.copy(
+        try {
+          store.fetch(
               layer,
-              out,
+              file,
               done ->
                   progress.progress(
                       FileTransfers.Step.DOWNLOADING, done, layer.path("size").asLong()));
+        } catch (SourceException e) {
+          for (int done = 0; done < fetched.size(); done++) {
+            store.keep(layers.path(done), fetched.get(done).file());
+          }
+          throw e;
         }
         fetched.add(
             new Layer(

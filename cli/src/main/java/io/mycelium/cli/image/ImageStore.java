@@ -2,8 +2,11 @@ package io.mycelium.cli.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.Digest;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
 /** The place of an image's documents and layers. */
@@ -16,6 +19,23 @@ interface ImageStore extends AutoCloseable {
 
   /** Copies the blob of a descriptor, unverified, and reports the bytes so far. */
   void copy(JsonNode descriptor, OutputStream out, LongConsumer progress) throws IOException;
+
+  /** The small blob of a descriptor, unverified. */
+  default byte[] configuration(JsonNode descriptor) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    copy(descriptor, out, _ -> {});
+    return out.toByteArray();
+  }
+
+  /** Copies a layer into a file. */
+  default void fetch(JsonNode descriptor, Path file, LongConsumer progress) throws IOException {
+    try (OutputStream out = Files.newOutputStream(file)) {
+      copy(descriptor, out, progress);
+    }
+  }
+
+  /** May take a fetched layer away for the next try, after a later one has failed. */
+  default void keep(JsonNode descriptor, Path layer) throws IOException {}
 
   @Override
   default void close() {}

@@ -22,8 +22,26 @@ public final class RegistryOptions {
   @Option(
       names = "--registry-ca",
       paramLabel = "FILE",
-      description = "CA certificates for verifying that registry, in PEM (default: the system's).")
+      description = "CA certificates for verifying that registry, in PEM, besides the system's.")
   private @Nullable Path ca;
+
+  private final Environment environment;
+
+  /** Options with the defaults of this process. */
+  public RegistryOptions() {
+    this(Environment.SYSTEM);
+  }
+
+  RegistryOptions(Environment environment) {
+    this.environment = environment;
+  }
+
+  RegistryCache cache() {
+    return new RegistryCache(
+        below("XDG_CACHE_HOME", "mycelium/images")
+            .filter(Path::isAbsolute)
+            .or(() -> below("HOME", ".cache/mycelium/images")));
+  }
 
   Optional<Path> ca() {
     return Optional.ofNullable(ca);
@@ -55,7 +73,7 @@ public final class RegistryOptions {
     }
   }
 
-  private static Optional<Path> below(String variable, String file) {
-    return Environment.SYSTEM.find(variable).map(folder -> Path.of(folder, file));
+  private Optional<Path> below(String variable, String file) {
+    return environment.find(variable).map(folder -> Path.of(folder, file));
   }
 }

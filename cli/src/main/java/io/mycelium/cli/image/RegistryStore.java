@@ -7,13 +7,16 @@ import io.mycelium.distribution.source.SourceException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An image in a registry, by its tag or digest. */
-record RegistryStore(ImageRegistry registry, String version) implements ImageStore {
+/** An image in a registry, by its tag or digest. Registries count pulls, so documents are kept. */
+record RegistryStore(ImageRegistry registry, String version, RegistryCache cache)
+    implements ImageStore {
   private static final Pattern REFERENCE =
       Pattern.compile(
           "(?:(?<scheme>docker|https?)://)?(?:(?<host>localhost|[\\w.-]+:\\d+|[\\w-]+\\.[\\w.-]+|\\[[\\p{XDigit}:]+](?::\\d+)?)/)?"
@@ -35,7 +38,8 @@ record RegistryStore(ImageRegistry registry, String version) implements ImageSto
     return new RegistryStore(
         new ImageRegistry(repository, options.ca(), options.logins()),
         Objects.requireNonNullElse(
-            parts.group("digest"), Objects.requireNonNullElse(parts.group("tag"), "latest")));
+            parts.group("digest"), Objects.requireNonNullElse(parts.group("tag"), "latest")),
+        options.cache());
   }
 
   /** The refusal does not repeat the text, which may hold a password. */
@@ -51,21 +55,55 @@ record RegistryStore(ImageRegistry registry, String version) implements ImageSto
   @Override
   public byte[] top() throws IOException {
     try {
-      byte[] document = registry.manifest(version);
-      return version.contains(":")
-          ? ImageStore.verified(ImageStore.digest(version), document)
-          : document;
+      if (version.contains(":")) {
+        Digest pinned = ImageStore.digest(version);
+        return ImageStore.verified(pinned, manifest(pinned));
+      }
+      return registry
+          .digestOf(version)
+          .flatMap(cache::document)
+          .orElseGet(() -> cache.keep(registry.manifest(version)));
     } catch (SourceException e) {
-      throw new IOException(
-          e.getMessage()
-              + ". Check the name and the tag. A private registry may need 'docker login' or --registry-login, --registry-ca, or http:// before its name",
-          e);
+      throw advised(e);
     }
   }
 
   @Override
-  public byte[] manifest(Digest digest) {
-    return registry.manifest("sha256:" + digest);
+  public byte[] manifest(Digest digest) throws IOException {
+    try {
+      return cache
+          .document(digest)
+          .orElseGet(() -> cache.keep(registry.manifest("sha256:" + digest)));
+    } catch (SourceException e) {
+      throw advised(e);
+    }
+  }
+
+  private static IOException advised(SourceException e) {
+    return new IOException(
+        e.getMessage()
+            + (e.status() == 429
+                ? ". The registry limits pulls: try later, or log in with 'docker login' or --registry-login for a higher limit"
+                : ". Check the name and the tag. A private registry may need 'docker login' or --registry-login, --registry-ca, or http:// before its name"),
+        e);
+  }
+
+  @Override
+  public byte[] configuration(JsonNode descriptor) throws IOException {
+    Optional<byte[]> known = cache.document(ImageStore.digest(descriptor));
+    return known.isPresent() ? known.get() : cache.keep(ImageStore.super.configuration(descriptor));
+  }
+
+  @Override
+  public void keep(JsonNode descriptor, Path layer) throws IOException {
+    cache.keep(ImageStore.digest(descriptor), layer);
+  }
+
+  @Override
+  public void fetch(JsonNode descriptor, Path file, LongConsumer progress) throws IOException {
+    if (!cache.take(ImageStore.digest(descriptor), file)) {
+      ImageStore.super.fetch(descriptor, file, progress);
+    }
   }
 
   @Override

@@ -395,7 +395,7 @@ final class ImageSourcesTest {
   }
 
   private ContainerImage open(String reference, String platform) throws IOException {
-    return new ContainerImage(reference, temp, platform, new RegistryOptions());
+    return new ContainerImage(reference, temp, platform, new RegistryOptions(_ -> null));
   }
 
   private ImageContent content(ImageSource source) throws IOException {

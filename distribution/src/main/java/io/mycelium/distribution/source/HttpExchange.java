@@ -255,9 +255,7 @@ final class HttpExchange {
     int status = response.statusCode();
     String message =
         "%s answered %d%s".formatted(response.uri(), status, error.isEmpty() ? "" : ": " + error);
-    return Retries.isTemporary(status)
-        ? SourceException.temporary(message, null)
-        : new SourceException(message);
+    return SourceException.answered(status, message);
   }
 
   private static Answer read(HttpResponse<InputStream> response, long first, long last) {

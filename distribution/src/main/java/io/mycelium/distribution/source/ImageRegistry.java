@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import javax.net.ssl.SSLException;
 
 /** Reads the container images of one repository in a registry. The caller checks the digests. */
 public final class ImageRegistry implements AutoCloseable {
@@ -30,7 +33,10 @@ public final class ImageRegistry implements AutoCloseable {
           "application/vnd.docker.distribution.manifest.v2+json");
   private static final int BUFFER_BYTES = 256 << 10;
 
-  private final HttpSettings settings = HttpSettings.defaults();
+  /** With the default pauses, a download outlasts an outage of half a minute. */
+  private static final int MAX_RECONNECTS = 7;
+
+  private final HttpSettings settings;
   private final WebSite site;
   private final HttpExchange exchange;
 
@@ -38,9 +44,15 @@ public final class ImageRegistry implements AutoCloseable {
    * Contacts no server yet.
    *
    * @param repository like {@code oci://registry/name} or {@code oci+http://registry/name}
+   * @param ca a PEM file with further authorities
    * @param logins files of which the first with a login for the registry is used
    */
   public ImageRegistry(URI repository, Optional<Path> ca, List<Path> logins) {
+    this(repository, ca, logins, HttpSettings.defaults());
+  }
+
+  ImageRegistry(URI repository, Optional<Path> ca, List<Path> logins, HttpSettings settings) {
+    this.settings = settings;
     URI base = OciRepository.base(repository);
     Optional<Path> login =
         logins.stream()
@@ -57,8 +69,30 @@ public final class ImageRegistry implements AutoCloseable {
         WebSite.open(
             base,
             new SourceSettings(repository, ca, login, Set.of(HostRules.ANY), Optional.empty()),
-            settings);
+            settings,
+            false,
+            Optional.of(Authorities.usualAnd(ca, settings.environment())));
     this.exchange = new HttpExchange(site, settings);
+  }
+
+  /** The digest that a tag has now, if the registry tells. Unlike a GET, this is no pull. */
+  public Optional<Digest> digestOf(String tag) {
+    HttpResponse<InputStream> response =
+        exchange.send(
+            new HttpExchange.Request(
+                "HEAD",
+                site.resolve("manifests/" + tag),
+                Map.of("Accept", TYPES),
+                BodyPublishers.noBody()));
+    if (Retries.isTemporary(response.statusCode())) {
+      throw exchange.refused(response);
+    }
+    HttpExchange.discard(response.body());
+    return response
+        .headers()
+        .firstValue("Docker-Content-Digest")
+        .filter(text -> response.statusCode() == 200 && text.matches("sha256:[0-9a-f]{64}"))
+        .map(text -> Digest.ofHex(text.substring("sha256:".length())));
   }
 
   /** The index or manifest with a tag or digest. */
@@ -86,7 +120,7 @@ public final class ImageRegistry implements AutoCloseable {
     int fruitless = 0;
     while (done < bytes) {
       long before = done;
-      HttpExchange.Answer answer = exchange.get(address, done, bytes - 1);
+      HttpExchange.Answer answer = range(address, done, bytes - 1);
       try (InputStream body = answer.body()) {
         long at = answer.first();
         while (at < bytes) {
@@ -106,6 +140,24 @@ public final class ImageRegistry implements AutoCloseable {
       if (done == before && ++fruitless > settings.maxRestarts()) {
         throw new SourceException(
             "%s broke off after %d of %d bytes: try again".formatted(address, done, bytes));
+      }
+    }
+  }
+
+  /** Also asks again after 500 or without a connection, which the exchange takes as final. */
+  private HttpExchange.Answer range(URI address, long first, long last) {
+    for (int repeated = 0; ; repeated++) {
+      try {
+        return exchange.get(address, first, last);
+      } catch (SourceException e) {
+        boolean untrusted =
+            e.getCause() instanceof SSLException tls
+                && tls.getCause() instanceof CertificateException;
+        boolean away = e.status() == 500 || (e.status() == 0 && e.isTemporary() && !untrusted);
+        if (!away || repeated == MAX_RECONNECTS) {
+          throw e;
+        }
+        exchange.backOff(address, e, repeated);
       }
     }
   }

@@ -4,23 +4,15 @@ import io.mycelium.distribution.source.access.Addresses;
 import io.mycelium.distribution.source.access.DockerHub;
 import io.mycelium.distribution.source.access.Login;
 import io.mycelium.distribution.source.access.Proxies;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The state that all requests to one source share: connections, login and allowed hosts.
@@ -50,6 +42,16 @@ record WebSite(
 
   /** The same, with tokens that allow uploads if it {@code pushes}. */
   static WebSite open(URI base, SourceSettings source, HttpSettings settings, boolean pushes) {
+    return open(base, source, settings, pushes, source.ca().map(Authorities::only));
+  }
+
+  /** The same with other authorities than those of the source; empty for the JVM's. */
+  static WebSite open(
+      URI base,
+      SourceSettings source,
+      HttpSettings settings,
+      boolean pushes,
+      Optional<SSLContext> trust) {
     if (!HostRules.isWeb(base)) {
       throw new IllegalArgumentException(
           "'%s' is not an http or https address with a host".formatted(Addresses.shown(base)));
@@ -63,7 +65,7 @@ record WebSite(
             .followRedirects(HttpClient.Redirect.NEVER)
             .proxy(proxies)
             .connectTimeout(settings.connectTimeout());
-    source.ca().ifPresent(file -> client.sslContext(trusting(file)));
+    trust.ifPresent(client::sslContext);
     String text = Addresses.shown(base).replaceFirst("#.*", "");
     URI folder = URI.create(text.endsWith("/") ? text : text + "/");
     Set<String> hosts = new HashSet<>(source.hosts());
@@ -95,28 +97,6 @@ record WebSite(
   @Override
   public String toString() {
     return base.toString();
-  }
-
-  private static SSLContext trusting(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        trusted.setCertificateEntry("ca-" + trusted.size(), each);
-      }
-      if (trusted.size() == 0) {
-        throw new IllegalArgumentException("there is no certificate in " + file);
-      }
-      TrustManagerFactory managers =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      managers.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, managers.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException(
-          "the certificates in %s can't be used: %s".formatted(file, e), e);
-    }
   }
 
   /** Ends all requests. */

@@ -241,8 +241,9 @@ final class ImagePublishingEndToEnd {
           try (call) {
             Path file = FLEET.fleet().work().resolve(files.apply(call.getRequestURI().getPath()));
             boolean found = Files.isRegularFile(file);
-            call.sendResponseHeaders(found ? 200 : 404, found ? Files.size(file) : -1);
-            if (found) {
+            boolean sent = found && call.getRequestMethod().equals("GET");
+            call.sendResponseHeaders(found ? 200 : 404, sent ? Files.size(file) : -1);
+            if (sent) {
               Files.copy(file, call.getResponseBody());
             }
           }

@@ -19,6 +19,7 @@ final class DockerConfig {
 
   private final Path file;
   private final String registry;
+  private final String repository;
   private final Map<String, @Nullable Object> config;
 
   @SuppressWarnings("UnusedException") // The parser's message can quote a secret.
@@ -26,6 +27,7 @@ final class DockerConfig {
     this.file = file;
     this.registry =
         registry(address.getHost() + (address.getPort() < 0 ? "" : ":" + address.getPort()));
+    this.repository = String.valueOf(address.getPath()).replaceFirst("^(/v2)?/", "");
     try {
       this.config = Json.object(text.getBytes(UTF_8));
     } catch (IllegalArgumentException e) {
@@ -44,15 +46,25 @@ final class DockerConfig {
         .or(() -> entry("auths").flatMap(this::stored));
   }
 
-  /** A key is a host or a URL; the plain host wins. */
+  /**
+   * A key is a host, a URL, or a host with a namespace. The longest namespace that has the
+   * repository wins, and then the plain host.
+   */
   private Optional<Object> entry(String section) {
     return config.get(section) instanceof Map<?, ?> entries
         ? entries.keySet().stream()
             .map(String::valueOf)
             .filter(key -> registry(key).equals(registry))
-            .min(Comparator.comparingInt(String::length))
+            .min(Comparator.comparingInt(this::match).reversed().thenComparingInt(String::length))
             .map(entries::get)
         : Optional.empty();
+  }
+
+  /** The length of a key's namespace; negative if the repository is not in it. */
+  private int match(String key) {
+    String namespace =
+        key.contains("://") ? "" : (key + "/").split("/", 2)[1].replaceFirst("/+$", "/");
+    return repository.startsWith(namespace) ? namespace.length() : -1;
   }
 
   private static String registry(String key) {

@@ -117,6 +117,31 @@ class LoginFormatsTest {
   }
 
   @Test
+  void podmanLogins_ofOneRegistry_areChosenByTheLongestNamespace() throws IOException {
+    String logins =
+        """
+        {"auths": {"r.example/a": {"username": "a"}, "r.example/a/b": {"username": "b"},
+          "https://r.example/v1/": {"username": "host"}, "docker.io": {"username": "hub"},
+          "docker.io/me": {"username": "me"}}}""";
+    for (Map.Entry<String, String> each :
+        Map.of(
+                "r.example/v2/a/b/",
+                "b",
+                "r.example/v2/a/bc/",
+                "a",
+                "r.example/v2/ab/",
+                "host",
+                "registry-1.docker.io/v2/me/app/",
+                "me",
+                "registry-1.docker.io/v2/library/me/",
+                "hub")
+            .entrySet()) {
+      assertThat(read(logins, "https://" + each.getKey()).map(Credentials::user))
+          .contains(each.getValue());
+    }
+  }
+
+  @Test
   void dockerConfig_withHelpers_asksThatOfTheRegistryBeforeTheStore() throws IOException {
     environment.put("PATH", folder.toString());
     helper(
