@@ -6,6 +6,7 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.DirectoryOwner;
+import io.mycelium.runtime.confinement.DirectoryTag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Installs and removes the unit of a fleet directory. Neither starts nor stops a node. */
 record Autostart(ServiceManager manager, SystemPrograms programs) {
   private static final Path LINGERING = Path.of("/var/lib/systemd/linger");
+  private static final Pattern HOME_LABEL = Pattern.compile(":(\\w+_home|home_bin|user_tmp)_t\\b");
 
   /**
    * Writes and enables a unit, and returns the names of its variables.
@@ -27,6 +30,7 @@ record Autostart(ServiceManager manager, SystemPrograms programs) {
   List<String> enable(SystemdUnit unit, List<Map<String, String>> variables) {
     requireSystemd();
     requireRunnable(unit);
+    requireAllowedBySeLinux(unit.launcher());
     if (unit.owner().equals(DirectoryOwner.ROOT)) {
       requireOnlyRootChanges(unit.data());
       requireOnlyRootChanges(unit.launcher());
@@ -45,14 +49,25 @@ record Autostart(ServiceManager manager, SystemPrograms programs) {
       }
       Files.createDirectories(manager.folder());
       DurableFile.replace(secret, text.getBytes(UTF_8), DurableFile.OWNER_ONLY);
-      DurableFile.replace(file, unit.text().getBytes(UTF_8));
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+      store(unit, file);
       link("enable", file);
       // A user's manager that is not running reads the unit when it starts.
       var _ = programs.run(systemctl("daemon-reload"));
       return UnitVariables.namesIn(text).toList();
     } catch (IOException e) {
       throw unwritable(e);
+    }
+  }
+
+  /** A copy of a package's unit would hide its later versions. */
+  private void store(SystemdUnit unit, Path file) throws IOException {
+    Path packaged = manager.packagedUnitOf(unit.data());
+    if (Files.notExists(packaged) || !TextFile.read(packaged).strip().equals(unit.text().strip())) {
+      DurableFile.replace(file, unit.text().getBytes(UTF_8));
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    } else if (Files.exists(file)) {
+      link("disable", file);
+      Files.delete(file);
     }
   }
 
@@ -70,9 +85,9 @@ record Autostart(ServiceManager manager, SystemPrograms programs) {
     }
   }
 
-  /** Disables a directory's unit, and deletes it unless the operator wrote it; false if none. */
+  /** Disables a directory's unit, and deletes it if this command wrote it; false if none. */
   boolean disable(Path data) {
-    Path file = manager.unitOf(data);
+    Path file = manager.unitInUse(data);
     if (Files.notExists(file)) {
       return false;
     }
@@ -81,7 +96,7 @@ record Autostart(ServiceManager manager, SystemPrograms programs) {
     try {
       if (isWrittenHere(file)) {
         Files.deleteIfExists(manager.variablesOf(data));
-        Files.delete(file);
+        Files.deleteIfExists(manager.unitOf(data));
       }
       return true;
     } catch (IOException e) {
@@ -104,6 +119,21 @@ record Autostart(ServiceManager manager, SystemPrograms programs) {
       throw new RefusedException(
           "the directory's owner %s has no account or can't run %s; install the program where that user can read it, such as /opt"
               .formatted(unit.owner(), unit.launcher()));
+    }
+  }
+
+  /** The system's manager may neither follow a link nor run a file with a home folder's label. */
+  private void requireAllowedBySeLinux(Path launcher) {
+    if (!manager.isSystem() || !programs.run(List.of("getenforce")).output().equals("Enforcing")) {
+      return;
+    }
+    for (Path file : List.of(launcher, DirectoryTag.real(launcher))) {
+      String label = programs.run(List.of("stat", "--format=%C", "--", file.toString())).output();
+      if (HOME_LABEL.matcher(label).find()) {
+        throw new RefusedException(
+            "SELinux would not let systemd run %s, which has the label %s; unpack the program in /opt, or move it there and run 'restorecon -R' on it. Or run this command without root, for a user's unit"
+                .formatted(file, label));
+      }
     }
   }
 

@@ -60,7 +60,7 @@ public final class AutostartCommand extends CommandGroup {
     String sentence =
         "enabled %s, which starts %s as %s at each boot\nits variables are in %s: %s\nto start it now: %s%s start %s"
             .formatted(
-                manager.unitOf(data),
+                manager.unitInUse(data),
                 data,
                 unit.owner(),
                 manager.variablesOf(data),
@@ -95,7 +95,7 @@ public final class AutostartCommand extends CommandGroup {
   private void report(OutputCommand verb, Path data, String state, String sentence) {
     Resource result =
         new Resource(
-            data.toString(), Map.of("state", state, "unit", manager().unitOf(data).toString()));
+            data.toString(), Map.of("state", state, "unit", manager().unitInUse(data).toString()));
     verb.done(result, sentence);
   }
 
@@ -125,7 +125,7 @@ public final class AutostartCommand extends CommandGroup {
   }
 
   private static void refuseUnitOfSystem(ServiceManager manager, Path data) {
-    Path unit = ServiceManager.SYSTEM.unitOf(data);
+    Path unit = ServiceManager.SYSTEM.unitInUse(data);
     if (!manager.isSystem() && Files.exists(unit)) {
       throw new RefusedException(
           "%s has the unit %s of the system; run this command as root".formatted(data, unit));

@@ -1,22 +1,26 @@
 package io.mycelium.cli.autostart;
 
 import io.mycelium.machine.identity.DirectoryOwner;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
  * The systemd of the system, for root, or that of another user.
  *
- * @param folder where it looks for units
+ * @param folder where it looks for units first
+ * @param packages where it looks for the units of packages
  */
-record ServiceManager(String user, Path folder) {
+record ServiceManager(String user, Path folder, Path packages) {
   static final ServiceManager SYSTEM =
-      new ServiceManager(DirectoryOwner.ROOT, Path.of("/etc/systemd/system"));
+      new ServiceManager(
+          DirectoryOwner.ROOT, Path.of("/etc/systemd/system"), Path.of("/usr/lib/systemd/system"));
 
   /** The manager of a user. At boot it knows no {@code XDG_CONFIG_HOME}. */
   static ServiceManager of(String user, Path home) {
     return user.equals(DirectoryOwner.ROOT)
         ? SYSTEM
-        : new ServiceManager(user, home.resolve(".config/systemd/user"));
+        : new ServiceManager(
+            user, home.resolve(".config/systemd/user"), Path.of("/usr/lib/systemd/user"));
   }
 
   boolean isSystem() {
@@ -30,6 +34,17 @@ record ServiceManager(String user, Path folder) {
 
   Path unitOf(Path data) {
     return folder.resolve(SystemdUnit.nameOf(data) + ".service");
+  }
+
+  Path packagedUnitOf(Path data) {
+    return packages.resolve(SystemdUnit.nameOf(data) + ".service");
+  }
+
+  /** The file that systemd reads, or else {@link #unitOf}. */
+  Path unitInUse(Path data) {
+    return Files.notExists(unitOf(data)) && Files.exists(packagedUnitOf(data))
+        ? packagedUnitOf(data)
+        : unitOf(data);
   }
 
   Path variablesOf(Path data) {

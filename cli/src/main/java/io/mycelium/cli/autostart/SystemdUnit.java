@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * The unit that runs the warden of one fleet directory. {@code docker/mycelium.service} is its text
- * for the layout of the manual.
+ * for the layout of the manual, from which {@code scripts/package-deb} makes that of the packages.
  *
  * @param manager the systemd that runs it
  * @param launcher the command {@code mycelium}
@@ -20,6 +20,9 @@ record SystemdUnit(ServiceManager manager, Path launcher, Path data, String owne
 
   /** The directory in the layout of the manual, whose unit has a plain name. */
   static final Path STANDARD_DATA = Path.of("/var/lib/mycelium/fleet");
+
+  /** The command of the Debian packages. */
+  static final Path PACKAGED_LAUNCHER = Path.of("/usr/bin/mycelium");
 
   private static final String AFTER_NETWORK =
       """
@@ -68,7 +71,7 @@ record SystemdUnit(ServiceManager manager, Path launcher, Path data, String owne
         system
             && data.equals(STANDARD_DATA)
             && owner.equals("mycelium")
-            && launcher.startsWith("/opt");
+            && (launcher.startsWith("/opt") || launcher.equals(PACKAGED_LAUNCHER));
     String mounts = "RequiresMountsFor=%s %s\n".formatted(word(data), word(launcher));
     return HEADER
         + """

@@ -16,7 +16,7 @@ public final class UnitVariables {
   /** The credentials and targets of commands, and the variables that the launcher sets. */
   private static final Pattern NOT_FOR_NODES =
       Pattern.compile(
-          "MYCELIUM_(.*(TOKEN|PASS|PKCS).*|DATA|JOURNAL|URL|CONTEXT|CONFIG|HOME|COMMAND|COMMIT|CONVERTED|SLOT|SUPERVISE|MAIN_.*)");
+          "MYCELIUM_(.*(TOKEN|PASS|PKCS).*|(DEFAULT_)?DATA|JOURNAL|URL|CONTEXT|CONFIG|HOME|COMMAND|COMMIT|CONVERTED|SLOT|SUPERVISE|MAIN_.*)");
 
   private UnitVariables() {}
 

@@ -22,12 +22,13 @@ final class AutostartTest {
   private static final String UNIT = SystemdUnit.nameOf(DATA) + ".service";
 
   @TempDir private Path folder;
+  @TempDir private Path packages;
   private final List<String> calls = new ArrayList<>();
   private final Map<String, SystemPrograms.Ended> answers = new HashMap<>();
 
   private Autostart as(String user) {
     return new Autostart(
-        new ServiceManager(user, folder),
+        new ServiceManager(user, folder, packages),
         command -> {
           calls.add(String.join(" ", command));
           return answers.getOrDefault(command.getFirst(), new SystemPrograms.Ended(0, ""));
@@ -67,6 +68,53 @@ final class AutostartTest {
   }
 
   @Test
+  void unit_ofThePackage_isEnabledWithoutACopy_andOutlastsDisable() throws IOException {
+    Path data = SystemdUnit.STANDARD_DATA;
+    Autostart root = as("root");
+    ServiceManager manager = root.manager();
+    SystemdUnit member =
+        new SystemdUnit(manager, SystemdUnit.PACKAGED_LAUNCHER, data, "mycelium", false);
+    Path packaged = Files.writeString(manager.packagedUnitOf(data), member.text());
+    assertThat(member.text().replace(folder.toString(), "/etc/systemd/system"))
+        .isEqualTo(
+            Files.readString(Path.of("../docker/mycelium.service"))
+                .replace("/opt/mycelium/bin/", "/usr/bin/"));
+    assertThat(new SystemdUnit(manager, member.launcher(), data, "mycelium", true).text())
+        .isEqualTo(member.text().replaceAll(".*network-online.target.*\n", ""));
+
+    root.enable(new SystemdUnit(manager, LAUNCHER, data, "mycelium", false), List.of());
+    assertThat(manager.unitInUse(data)).isEqualTo(folder.resolve("mycelium.service")).exists();
+
+    calls.clear();
+    root.enable(member, List.of());
+    assertThat(manager.unitInUse(data)).isEqualTo(packaged);
+    assertThat(String.join("\n", calls))
+        .containsSubsequence("disable mycelium.service", "enable mycelium.service");
+
+    assertThat(root.disable(data)).isTrue();
+    assertThat(calls.getLast()).endsWith("systemctl disable mycelium.service");
+    assertThat(folder).isEmptyDirectory();
+    assertThat(packaged).exists();
+  }
+
+  @Test
+  void enable_underSeLinux_refusesAHomeFoldersLabel_onlyInAUnitOfTheSystem() {
+    answers.put("getenforce", new SystemPrograms.Ended(0, "Enforcing"));
+    answers.put("stat", new SystemPrograms.Ended(0, "unconfined_u:object_r:user_home_t:s0"));
+    assertThatThrownBy(() -> enable("root", Map.of()))
+        .hasMessageContainingAll(LAUNCHER.toString(), "user_home_t", "/opt", "restorecon");
+    assertThat(folder).isEmptyDirectory();
+    assertThat(enable(USER, Map.of())).isEmpty();
+
+    answers.put("getenforce", new SystemPrograms.Ended(0, "Permissive"));
+    assertThat(enable("root", Map.of())).isEmpty();
+
+    answers.put("getenforce", new SystemPrograms.Ended(0, "Enforcing"));
+    answers.put("stat", new SystemPrograms.Ended(0, "unconfined_u:object_r:bin_t:s0"));
+    assertThat(enable("root", Map.of())).isEmpty();
+  }
+
+  @Test
   void enable_asAUser_lingersOrSaysHow() {
     enable(USER, Map.of());
     as(USER).linger();
@@ -90,6 +138,7 @@ final class AutostartTest {
             "no_proxy", "old",
             "MYCELIUM_JOIN_TOKEN", "token",
             "MYCELIUM_DATA", "/elsewhere",
+            "MYCELIUM_DEFAULT_DATA", "/elsewhere",
             "EDITOR", "vi"));
 
     assertThat(enable(USER, Map.of("NO_PROXY", ".lan", "MYCELIUM_HEAP", "1g")))
