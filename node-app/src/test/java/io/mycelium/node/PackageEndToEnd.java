@@ -46,7 +46,8 @@ final class PackageEndToEnd {
     shell.environment().put("MYCELIUM_SKIP_BUILD", "1");
     assertThat(shell.done(List.of(Program.HOME.resolve("mycelium").toString(), "package")))
         .contains(CORE.getFileName().toString(), COMPONENTS.getFileName().toString())
-        .contains(WORKER.getFileName().toString());
+        .contains(WORKER.getFileName().toString())
+        .contains("mycelium-components_" + ProgramVersion.CURRENT + "_all.deb");
   }
 
   @BeforeEach

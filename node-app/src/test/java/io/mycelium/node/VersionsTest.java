@@ -29,7 +29,7 @@ class VersionsTest {
           docker/helm/mycelium/Chart.yaml, appVersion:\\s
           docs/operating/cluster.md,       (?:mycelium|components|driver)-
           docs/operating/deploy.md,        (?:mycelium|components|driver)[-:]
-          docs/operating/install.md,       (?:mycelium|components|driver)-
+          docs/operating/install.md,       (?:mycelium|components|driver|worker)[-_]
           """)
   void programVersion_isThatOf(String file, String before) throws IOException {
     assertNames(file, before, ProgramVersion.CURRENT.toString());

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.routes.ComponentFacts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,14 @@ public final class BundledComponents {
       }
     }
     return bundles;
+  }
+
+  /** How an installation gets the components. Only a Debian package has {@code setup}. */
+  public static String remedy(Path home) {
+    return Files.exists(home.resolve("libexec/setup"))
+        ? "install the package mycelium-components"
+        : "unpack the components: tar -xzf components-%s.tar.gz --strip-components=1 -C '%s'"
+            .formatted(ProgramVersion.CURRENT, home);
   }
 
   /**

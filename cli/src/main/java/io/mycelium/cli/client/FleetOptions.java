@@ -89,7 +89,12 @@ public final class FleetOptions implements NameSource {
 
   /** The fleet's directory, absolute. */
   public Path data() {
-    Path usual = Path.of(System.getProperty("user.home"), ".mycelium", "fleet");
+    // The launcher of a Debian package names the machine's fleet. A context still comes before it.
+    String packaged = System.getenv("MYCELIUM_DEFAULT_DATA");
+    Path usual =
+        packaged != null
+            ? Path.of(packaged)
+            : Path.of(System.getProperty("user.home"), ".mycelium", "fleet");
     return (data == null ? usual : data).toAbsolutePath().normalize();
   }
 

@@ -1,6 +1,6 @@
 package io.mycelium.cli.demo;
 
-import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.cli.client.BundledComponents;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -27,7 +27,6 @@ final class PreparedComponents {
     if (Files.exists(home.resolve("pom.xml"))) {
       return "Build the project first: mvn -DskipTests package";
     }
-    return "Unpack the components:%n  tar -xzf components-%s.tar.gz --strip-components=1 -C '%s'"
-        .formatted(ProgramVersion.CURRENT, home);
+    return "To get it, " + BundledComponents.remedy(home);
   }
 }

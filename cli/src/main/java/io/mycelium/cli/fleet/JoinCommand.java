@@ -64,7 +64,8 @@ public final class JoinCommand extends BaseCommand {
       names = "--data",
       paramLabel = "DIR",
       description = "This machine's directory (default: ${DEFAULT-VALUE}).",
-      defaultValue = "${env:MYCELIUM_DATA:-${sys:user.home}/.mycelium/fleet}")
+      defaultValue =
+          "${env:MYCELIUM_DATA:-${env:MYCELIUM_DEFAULT_DATA:-${sys:user.home}/.mycelium/fleet}}")
   private Path data = Path.of("");
 
   @Option(

@@ -14,7 +14,6 @@ import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
 import java.io.IOException;
@@ -95,9 +94,8 @@ final class InstallBundledCommand extends FleetCommand {
     List<PreparedBundle> bundles = BundledComponents.in(home);
     if (bundles.isEmpty()) {
       throw new RefusedException(
-          ("%s has no components; unpack them with: tar -xzf components-%s.tar.gz"
-                  + " --strip-components=1 -C '%s'")
-              .formatted(home.resolve("components"), ProgramVersion.CURRENT, home));
+          "%s has no components; %s"
+              .formatted(home.resolve("components"), BundledComponents.remedy(home)));
     }
     List<String> names = bundles.stream().map(InstallBundledCommand::nameOf).toList();
     for (String name : only) {
