@@ -49,9 +49,12 @@ public enum Feature {
   JOURNAL_MOVES("0.3.0", "moving the journal", Scope.MEMBERS),
   WORKER_DEPARTURES("0.3.0", "removing a worker without the root", Scope.MEMBERS),
 
+  OPERATION_SPECS("0.4.0", "an operation with sources, memory, a scratch folder or outputs"),
   ADOPTION("0.4.0", "the adoption of a paused program"),
+  USAGE("0.4.0", "the usage of an attempt"),
   COMPONENT_API_0_1_3("0.4.0", "a release for the component API 0.1.3"),
   HEARTBEATS("0.4.0", "a heartbeat"),
+  HUGE_FILES("0.4.0", "a file of more than 10 GiB"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
   ;
 

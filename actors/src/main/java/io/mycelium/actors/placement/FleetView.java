@@ -243,6 +243,11 @@ public record FleetView(
     default boolean runsOn(ComponentId component, String platform) {
       return true;
     }
+
+    /** Whether the newest release of the component is a program. */
+    default boolean isProgram(ComponentId component) {
+      return false;
+    }
   }
 
   /** The dependencies of a release. */
@@ -275,6 +280,7 @@ public record FleetView(
    * @param contentBytes with the unpacked tree of an image
    * @param capabilities those that its node must have
    * @param runsSteps whether it acts with the rights of its submitters, which no worker may do
+   * @param operationBytes the memory of each operation of a program that has its own
    */
   public record ReleaseFacts(
       ComponentId component,
@@ -284,7 +290,8 @@ public record FleetView(
       long memoryBytes,
       boolean keepsData,
       List<String> capabilities,
-      boolean runsSteps) {
+      boolean runsSteps,
+      Map<String, Long> operationBytes) {
     /** The operation by which a component says that it keeps data on nodes. */
     public static final String DRAIN = Traits.DRAIN;
 
@@ -296,7 +303,16 @@ public record FleetView(
         long contentBytes,
         long memoryBytes,
         boolean keepsData) {
-      this(component, version, root, contentBytes, memoryBytes, keepsData, List.of(), false);
+      this(
+          component,
+          version,
+          root,
+          contentBytes,
+          memoryBytes,
+          keepsData,
+          List.of(),
+          false,
+          Map.of());
     }
 
     /** A release that keeps no data on nodes. */
