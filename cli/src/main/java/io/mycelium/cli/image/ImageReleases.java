@@ -152,7 +152,7 @@ public record ImageReleases(
     if (log.releases(UNPACKER.component()).stream()
         .noneMatch(is -> is.isUsable() && UNPACKER.range().contains(is.declaration().version()))) {
       throw new RefusedException(
-          "the fleet lacks the component %1$s, which unpacks images and conda environments: where the root key is, run 'mycelium release install-bundled %1$s'. That needs components-%2$s.tar.gz unpacked into the installation"
+          "the fleet lacks the component %1$s, which unpacks images and conda environments: where the root key is, run 'mycelium release install-bundled %1$s'. That needs the package mycelium-components, or components-%2$s.tar.gz unpacked into the installation"
               .formatted(UNPACKER.component(), ProgramVersion.CURRENT));
     }
   }
