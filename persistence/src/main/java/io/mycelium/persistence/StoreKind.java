@@ -36,7 +36,7 @@ public enum StoreKind {
   public void requireDriver(String user) {
     if (!hasDriver()) {
       throw new JournalUnavailableException(
-          "%s needs the %s driver, which is not installed; unpack %s-driver-VERSION.tar.gz where you unpacked Mycelium"
+          "%s needs the %s driver, which is not installed; unpack %3$s-driver-VERSION.tar.gz where you unpacked Mycelium, or install the package mycelium-%3$s-driver"
               .formatted(user, product, scheme()));
     }
   }

@@ -197,7 +197,7 @@ public final class JoinClient {
     WorkerArchive.refuse("its installation lacks the jars of the cluster");
     if (Stream.of(StoreKind.values()).noneMatch(StoreKind::hasDriver)) {
       throw new WardenException(
-          "joining a fleet as a member needs the driver of its journal's store, and none is installed; unpack postgresql-driver-VERSION.tar.gz or cassandra-driver-VERSION.tar.gz where you unpacked Mycelium");
+          "joining a fleet as a member needs the driver of its journal's store, and none is installed; unpack postgresql-driver-VERSION.tar.gz or cassandra-driver-VERSION.tar.gz where you unpacked Mycelium, or install the package mycelium-postgresql-driver or mycelium-cassandra-driver");
     }
   }
 
