@@ -154,6 +154,8 @@ class SheetTest {
         Arguments.of("sample,\"fq\na,x", "line 1: a quote is never closed"),
         Arguments.of("sample,fq\na,\"x\nb,\"y\"\n", "line 2: a quote is not closed"),
         Arguments.of("sample,fq\n\na,\"" + "x\n".repeat(50_000), "line 3: a quote is not closed"),
+        Arguments.of("sample,fq,n\na,x,\"\nb,y,\"\n", "line 2: a cell in quotes holds what looks"),
+        Arguments.of("sample,n,fq\na,\",x\nb,\",y\n", "line 2: a cell in quotes holds what looks"),
         Arguments.of("sample,fq\na, \"x\"", "line 2: a space stands before"),
         Arguments.of("sample,fq\na,x\n\nA,y", "line 4: the name 'A' is also on line 2"),
         Arguments.of("sample,fq\n,x", "line 2: the row has no name"),

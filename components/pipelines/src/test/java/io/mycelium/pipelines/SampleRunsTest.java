@@ -198,7 +198,23 @@ final class SampleRunsTest {
     fleet.inputs = List.of(fleet.inputs.getFirst(), fleet.inputs.getLast());
     assertThatThrownBy(() -> run(VARIANTS, fleet))
         .hasMessageContaining("line 3, column 'fq': there is no input file 'reads/B.fq'");
+    give(fleet, "A", "B", "C");
+    fleet.inputs = List.of(fleet.inputs.getLast());
+    assertThatThrownBy(() -> run(VARIANTS, fleet))
+        .hasMessageContainingAll("'reads/A.fq'", "also missing: reads/B.fq, reads/C.fq");
     assertThat(fleet.tasks).isEmpty();
+  }
+
+  @Test
+  void reason_ofAStepThatAlsoReuses_isItsItem_notTheRunBefore() {
+    FakeSteps fleet = fleet(1, "A");
+    var _ = run(VARIANTS, fleet);
+    give(fleet, "B", "A");
+    Request request = Request.read(Json.bytes(Map.of("text", VARIANTS)));
+    Runner runner = new Runner(request, new Fleet(fleet, fleet), false, _ -> "other arguments");
+    runner.run();
+    assertThat(runner.upstream().step("index").reason).endsWith("first for B");
+    assertThat(runner.upstream().step("report").reason).isEqualTo("other arguments");
   }
 
   @Test
@@ -251,6 +267,12 @@ final class SampleRunsTest {
       assertThatThrownBy(() -> runner(VARIANTS, Map.of(option, List.of(value)), fleet(1)))
           .hasMessageContainingAll("--" + option, "Did you mean 'call'?");
     }
+    assertThatThrownBy(() -> runner(VARIANTS, Map.of("until", "align", "rerun", "call"), fleet(1)))
+        .hasMessageContaining("--until stops before the step 'call'");
+    assertThat(runner("steps: {a: {run: c/a}}", Map.of("set", "a.x=1"), fleet(1)).warnings())
+        .singleElement()
+        .asString()
+        .contains("a.x adds an argument");
     assertThatThrownBy(() -> runner(VARIANTS, Map.of("set", List.of("call=1")), fleet(1)))
         .hasMessageContaining("STEP.KEY=VALUE");
   }
