@@ -24,10 +24,11 @@ final class Records {
   private static final String QUOTES =
       "put the whole cell in quotes, and write each quote inside it twice";
 
-  private final Cells cells = new Cells();
+  private final Cells cells;
   private final Iterator<Line> lines;
 
   Records(SheetText text, char delimiter) {
+    cells = new Cells(delimiter);
     lines =
         CsvReader.builder()
             .fieldSeparator(delimiter)
@@ -51,6 +52,10 @@ final class Records {
         }
         if (cells.isUnclosed) {
           throw line.refusal("a quote is never closed; " + QUOTES);
+        }
+        if (cells.swallowedDelimiters >= Math.max(1, line.cells().size() - 1)) {
+          throw line.refusal(
+              "a cell in quotes holds what looks like the next row; remove the stray quotes, or the line break in the cell");
         }
         if (!line.cell(0).equals(END) && !line.filled().isEmpty()) {
           return line;
@@ -86,6 +91,18 @@ final class Records {
     private final List<String> read = new ArrayList<>();
     private boolean isUnclosed;
     private boolean isAfterSpace;
+    private final char delimiter;
+
+    /** The delimiters in a cell that may reach from one row's stray quote to that of another. */
+    private long swallowedDelimiters;
+
+    Cells(char delimiter) {
+      this.delimiter = delimiter;
+    }
+
+    private long delimiters(String text) {
+      return text.chars().filter(c -> c == delimiter).count();
+    }
 
     int line() {
       return (int) getStartingLineNumber();
@@ -94,11 +111,17 @@ final class Records {
     @Override
     protected void handleBegin(long line) {
       read.clear();
+      swallowedDelimiters = 0;
     }
 
     @Override
     protected void handleField(int index, char[] text, int start, int length, boolean quoted) {
-      String cell = stripped(new String(text, start, length));
+      String written = new String(text, start, length);
+      int lastBreak = Math.max(written.lastIndexOf('\n'), written.lastIndexOf('\r'));
+      if (lastBreak >= 0 && delimiters(written.substring(lastBreak)) >= index) {
+        swallowedDelimiters = Math.max(swallowedDelimiters, delimiters(written));
+      }
+      String cell = stripped(written);
       isUnclosed |= quoted && cell.endsWith(END);
       isAfterSpace |= !quoted && cell.startsWith("\"");
       if (index <= MAX_CELLS) {

@@ -61,8 +61,12 @@ public final class StepOutputs {
       fetched += count;
       if (count < step.items() || !step.state().equals("succeeded")) {
         note(
-            "Incomplete: %s, with %d of %s items"
-                .formatted(step.step(), count, step.items() == 0 ? "its" : step.items()));
+            count < step.items()
+                ? "Incomplete: %s, with %d of %d items".formatted(step.step(), count, step.items())
+                : "Incomplete: %s, %s"
+                    .formatted(
+                        step.step(),
+                        count == 0 ? "which has not run" : "which may lack further items"));
       }
     }
     if (!folder.isCurrent()) {

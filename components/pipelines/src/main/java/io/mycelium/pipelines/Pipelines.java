@@ -26,6 +26,16 @@ public final class Pipelines implements Component {
 
   @Override
   public byte[] run(TaskContext task) throws IOException, InterruptedException {
+    try {
+      return answer(task);
+    } catch (TaskFailedException e) {
+      // The fault is in the pipeline or a step, so the runner's stack would only hide the message.
+      e.setStackTrace(new StackTraceElement[0]);
+      throw e;
+    }
+  }
+
+  private byte[] answer(TaskContext task) throws IOException, InterruptedException {
     ComponentContext node = Objects.requireNonNull(context);
     Request request = Request.read(task.input());
     String name = request.pipeline().name();

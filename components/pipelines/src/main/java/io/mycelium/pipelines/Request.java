@@ -1,5 +1,6 @@
 package io.mycelium.pipelines;
 
+import io.mycelium.api.TaskFailedException;
 import io.mycelium.api.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -46,8 +47,13 @@ record Request(
             until,
             flag(fields, "keep-going"));
     List<String> chosen = request.steps().stream().map(Pipeline.Step::name).toList();
-    texts(fields, "rerun")
-        .forEach(name -> PipelineReader.requireStep("--rerun with --until", name, chosen));
+    for (String name : texts(fields, "rerun")) {
+      if (!chosen.contains(name)) {
+        throw new TaskFailedException(
+            "invalid-pipeline",
+            "--until stops before the step '%s' of --rerun; leave one of them out".formatted(name));
+      }
+    }
     return request;
   }
 

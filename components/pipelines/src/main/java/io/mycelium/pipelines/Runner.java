@@ -8,6 +8,7 @@ import io.mycelium.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,10 @@ final class Runner {
   private final Set<String> counted = new HashSet<>();
   private final Set<String> checked = new HashSet<>();
   private final Set<String> sheetWarnings = new HashSet<>();
+
+  /** These replace a difference from the run before, if the step has found earlier work anyway. */
+  private final Map<StepRun, String> itemReasons = new HashMap<>();
+
   private Upstream upstream = new Upstream(List.of(), steps);
   private @Nullable TaskFailedException failure;
   private Deadline nextRecord = Deadline.now();
@@ -256,6 +261,9 @@ final class Runner {
         && !isRepeated
         && (status.own() || isOpen || status.state() == Steps.State.NEW)) {
       step.reason = why(step, item, status);
+      if (step.reason.equals(changes.apply(step))) {
+        itemReasons.put(step, newItem(item));
+      }
     }
     if (dryRun && status.state() != Steps.State.SUCCEEDED && status.state() != Steps.State.FAILED) {
       step.ran++;
@@ -276,12 +284,14 @@ final class Runner {
     }
     return !status.reason().isEmpty() && status.state() != Steps.State.FAILED
         ? status.reason()
-        : ownReason(step)
-            .orElse(
-                (item.arguments().isEmpty()
-                        ? "its input files are new"
-                        : "its items are new or have changed")
-                    + (item.name().isEmpty() ? "" : ", first for " + item.name()));
+        : ownReason(step).orElse(newItem(item));
+  }
+
+  private static String newItem(Steps.Item item) {
+    return (item.arguments().isEmpty()
+            ? "its input files are new"
+            : "its items are new or have changed")
+        + (item.name().isEmpty() ? "" : ", first for " + item.name());
   }
 
   /** Why a step runs whatever its input files are, if that is known. */
@@ -332,6 +342,7 @@ final class Runner {
     boolean hasRun = own && counted.add(status.task());
     step.ran += hasRun ? 1 : 0;
     step.reused += hasRun ? 0 : 1;
+    step.foundEarlierWork |= !own && !counted.contains(status.task());
     step.mark(item.name(), status.task(), hasRun ? "ran" : "reused");
     step.addOutputs(item.name(), status, fleet);
   }
@@ -339,6 +350,8 @@ final class Runner {
   /** Records small news in one call, so that no attempt finds the versions of only some steps. */
   private void record(boolean isOver) {
     nextRecord = Deadline.after(RECORD_EVERY);
+    itemReasons.forEach(
+        (step, reason) -> step.reason = step.foundEarlierWork ? reason : step.reason);
     fleet
         .task()
         .progress(steps.values().stream().mapToDouble(Runner::fraction).average().orElse(0), "");

@@ -67,8 +67,12 @@ record SheetItems(List<Steps.Item> items, Set<String> used, List<String> warning
         Entry file = known.get(name);
         if (file == null) {
           throw new IllegalArgumentException(
-              "line %d, column '%s': %s"
-                  .formatted(row.line(), cell.column(), missing(source, name, known.keySet())));
+              "line %d, column '%s': %s%s"
+                  .formatted(
+                      row.line(),
+                      cell.column(),
+                      missing(source, name, known.keySet()),
+                      alsoMissing(rows, sheet, name, known.keySet())));
         }
         used.add(name);
         files.add(file.named(cell.name()));
@@ -103,6 +107,17 @@ record SheetItems(List<Steps.Item> items, Set<String> used, List<String> warning
       }
     }
     return String.join("/", parts);
+  }
+
+  private static String alsoMissing(Sheet rows, Entry sheet, String first, Set<String> known) {
+    List<String> others =
+        rows.rows().stream()
+            .flatMap(row -> row.files().stream())
+            .map(cell -> besides(sheet.name(), cell.path()))
+            .filter(name -> !known.contains(name) && !name.equals(first))
+            .distinct()
+            .toList();
+    return others.isEmpty() ? "" : " (also missing: %s)".formatted(Names.some(others, 3));
   }
 
   private static String missing(Source source, String name, Set<String> known) {

@@ -63,13 +63,15 @@ record StepArguments(Consumer<String> warnings) {
     String key = keyOf(argument);
     String value = argument.substring(argument.indexOf('=') + 1);
     List<String> others = arguments.stream().filter(other -> !keyOf(other).equals(key)).toList();
-    if (others.size() == arguments.size() && !others.isEmpty()) {
+    if (others.size() == arguments.size()) {
       warnings.accept(
           "--set %s.%s adds an argument that the step does not have in 'with'; %s"
               .formatted(
                   step,
                   key,
-                  Names.advice(key, others.stream().map(StepArguments::keyOf).toList())));
+                  others.isEmpty()
+                      ? "check its name"
+                      : Names.advice(key, others.stream().map(StepArguments::keyOf).toList())));
     }
     if (argument.startsWith(key + "=")
         && NUMBER.matcher(value).matches()

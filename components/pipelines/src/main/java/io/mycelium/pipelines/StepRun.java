@@ -65,6 +65,9 @@ final class StepRun {
   int reused;
   int failed;
 
+  /** Whether it has reused a task of another run. */
+  boolean foundEarlierWork;
+
   /** Whether its sources are wrong, so that it starts nothing more. */
   boolean isRefused;
 
