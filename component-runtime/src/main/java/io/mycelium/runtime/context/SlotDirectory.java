@@ -9,18 +9,26 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A directory whose use is measured by walking it. Links are never followed. */
 public record SlotDirectory(Path path, long quotaBytes) implements Directory {
   @Override
   public long usedBytes() {
+    return usedBytes(_ -> true);
+  }
+
+  /** The size of the files whose relative paths pass a test. */
+  public long usedBytes(Predicate<Path> counts) {
     AtomicLong bytes = new AtomicLong();
     walk(
         new Visitor() {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            bytes.addAndGet(attributes.size());
+            if (counts.test(path.relativize(file))) {
+              bytes.addAndGet(attributes.size());
+            }
             return FileVisitResult.CONTINUE;
           }
         });

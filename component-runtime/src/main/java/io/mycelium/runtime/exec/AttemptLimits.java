@@ -72,7 +72,7 @@ final class AttemptLimits {
     long freeBytes = written.getFirst().toFile().getUsableSpace();
     long now = nanos.getAsLong();
     if (freeBytes < RESERVE_BYTES || now - walkAtNanos >= 0) {
-      checkDisk(freeBytes);
+      checkDisk("wrote", usedBytes(written), freeBytes);
       walkAtNanos = now + Math.max(WALK_EVERY.toNanos(), (nanos.getAsLong() - now) * WALK_SHARE);
     }
   }
@@ -124,21 +124,28 @@ final class AttemptLimits {
     return paths.stream().mapToLong(each -> new SlotDirectory(each, 0).usedBytes()).sum();
   }
 
-  private void checkDisk(long freeBytes) throws AttemptException {
+  /** Throws if there is no room for copies of inputs with this total size. */
+  void checkCopies(long bytes) throws AttemptException {
+    checkDisk(
+        "would write, with the copies of inputs among its outputs,",
+        usedBytes(written) + bytes,
+        Math.max(0, written.getFirst().toFile().getUsableSpace() - bytes));
+  }
+
+  private void checkDisk(String verb, long bytes, long freeBytes) throws AttemptException {
     long maxBytes = slot.node().programs().maxDiskBytes();
-    long bytes = usedBytes(written);
     if (bytes > maxBytes) {
       throw new AttemptException(
           DISK,
-          "the program wrote %s, the limit is %s: write less, or raise mycelium.programs.max-disk"
-              .formatted(mebibytes(bytes), mebibytes(maxBytes)));
+          "the program %s %s, the limit is %s: write less, or raise mycelium.programs.max-disk"
+              .formatted(verb, mebibytes(bytes), mebibytes(maxBytes)));
     }
     if (freeBytes < Math.min(bytes, RESERVE_BYTES)) {
       outOfRoom.run();
       throw new AttemptException(
           DISK,
-          "the program wrote %s, and the node's disk has %s left: free disk space, or write less"
-              .formatted(mebibytes(bytes), mebibytes(freeBytes)));
+          "the program %s %s, and the node's disk has %s left: free disk space, or write less"
+              .formatted(verb, mebibytes(bytes), mebibytes(freeBytes)));
     }
     String overQuota = slot.state().overQuota();
     if (overQuota != null) {

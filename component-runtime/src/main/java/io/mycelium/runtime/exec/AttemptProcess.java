@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -302,7 +303,7 @@ final class AttemptProcess {
   }
 
   /** Reads the current state of the leftover processes, which see these folders of outputs. */
-  List<Leftover> leftovers(List<Path> seen) {
+  List<Leftover> leftovers(Map<Path, Predicate<Path>> seen) {
     // Bubblewrap and a supervisor have the attempt's mark too.
     Set<ProcessHandle> inside =
         init.stream().flatMap(ProcessHandle::descendants).collect(Collectors.toSet());

@@ -1,7 +1,9 @@
 package io.mycelium.runtime.exec;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.bundle.OperationSpec;
@@ -9,19 +11,35 @@ import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.runtime.TaskOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
  * Applies the {@code outputs} of an operation after all processes of its program have ended. Each
  * step can be repeated, since the node may restart before it has stored the outcome.
  */
-record DeclaredOutputs(ProgramSlot.Parts slot, ProgramFolders folders) {
+record DeclaredOutputs(
+    ProgramSlot.Parts slot,
+    ProgramFolders folders,
+    AttemptLimits limits,
+    BooleanSupplier isCancelled) {
   private static final String INVALID = "invalid-result";
   private static final int MAX_LINKS = 40;
+  private static final long COPY_STEP_BYTES = 64 << 20;
+
+  /** Tests whether a path in the working folder matches one of the outputs. */
+  static Predicate<Path> matcher(OperationSpec spec) {
+    return spec.outputs().stream().map(OperationSpec::matcher).reduce(_ -> false, Predicate::or);
+  }
 
   /** Completes the output folder; returns the failure if the outputs are not as declared. */
   Optional<TaskOutcome> apply() {
@@ -59,14 +77,27 @@ record DeclaredOutputs(ProgramSlot.Parts slot, ProgramFolders folders) {
   /** Adds the matching files of a scratch folder to the outputs, except unchanged ones. */
   private void collect() throws AttemptException, IOException {
     OperationSpec spec = slot.spec();
-    Predicate<Path> wanted =
-        spec.outputs().stream().map(OperationSpec::matcher).reduce(_ -> false, Predicate::or);
+    Predicate<Path> wanted = matcher(spec);
     ProgramTree sources = slot.trees().of(spec);
+    List<Path> names = new ArrayList<>();
+    Map<Path, Path> inputs = new TreeMap<>();
+    Path inputFolder = folders.inputs().toRealPath();
     for (Path name : WorkingFolder.filesIn(folders.component())) {
       if (wanted.test(name) && !isUnchangedInput(name) && !isUnchangedSource(name, sources)) {
-        add(name, content(name));
+        names.add(name);
+        content(name)
+            .filter(file -> file.startsWith(inputFolder))
+            .ifPresent(input -> inputs.put(name, input));
       }
     }
+    try {
+      copy(inputs);
+    } catch (AttemptException e) {
+      // A failed program keeps its other outputs, such as a log.
+      add(names.stream().filter(name -> !inputs.containsKey(name)).toList());
+      throw e;
+    }
+    add(names);
   }
 
   private boolean isUnchangedInput(Path name) throws IOException {
@@ -74,7 +105,7 @@ record DeclaredOutputs(ProgramSlot.Parts slot, ProgramFolders folders) {
     Path input = folders.inputs().resolve(name);
     return Files.isSymbolicLink(file)
         && Files.readSymbolicLink(file).equals(slot.seen(folders).inputs().resolve(name))
-        && (slot.sandbox() != null || isUnwritten(input));
+        && (slot.sandbox() != null || hasTime(input, WorkingFolder.unchangedInput(name)));
   }
 
   private boolean isUnchangedSource(Path name, ProgramTree sources) throws IOException {
@@ -85,18 +116,20 @@ record DeclaredOutputs(ProgramSlot.Parts slot, ProgramFolders folders) {
               .equals(Files.readSymbolicLink(slot.files().resolve(name)));
     }
     Path source = sources.files().get(name.toString());
-    return source != null && isUnwritten(file) && Files.mismatch(file, source) < 0;
+    return source != null
+        && hasTime(file, WorkingFolder.UNCHANGED)
+        && Files.mismatch(file, source) < 0;
   }
 
-  private static boolean isUnwritten(Path file) throws IOException {
+  private static boolean hasTime(Path file, FileTime time) throws IOException {
     return Files.isRegularFile(file, NOFOLLOW_LINKS)
-        && Files.getLastModifiedTime(file).equals(WorkingFolder.UNCHANGED);
+        && Files.getLastModifiedTime(file).equals(time);
   }
 
   /**
    * The regular file behind a name. Links are read as the program saw them, not as the node does.
    */
-  private Path content(Path name) throws AttemptException, IOException {
+  private Optional<Path> content(Path name) throws IOException {
     ProgramFolders seen = slot.seen(folders);
     Path at = seen.component().resolve(name);
     for (int links = 0; links < MAX_LINKS; links++) {
@@ -113,26 +146,48 @@ record DeclaredOutputs(ProgramSlot.Parts slot, ProgramFolders folders) {
         break;
       }
       if (Files.isRegularFile(file, NOFOLLOW_LINKS)) {
-        return isInput ? copied(file, name) : file;
+        return Optional.of(file);
       }
       if (!Files.isSymbolicLink(file)) {
         break;
       }
       at = at.resolveSibling(Files.readSymbolicLink(file)).normalize();
     }
-    throw new AttemptException(
-        INVALID,
-        "the output '%s' is neither a regular file nor a link to one in the working folder: write a copy"
-            .formatted(name));
+    return Optional.empty();
   }
 
-  /** Replaces a link to an input by a copy, since the input may be the store's own file. */
-  private Path copied(Path input, Path name) throws IOException {
-    Path draft = Files.copy(input, folders.component().resolveSibling("copy"), REPLACE_EXISTING);
-    Path file = folders.component().resolve(name);
-    var _ = file.resolveSibling("").toFile().setWritable(true);
-    AtomicFile.rename(draft, file);
-    return file;
+  /** Replaces the links to these inputs by copies, since an input may be the store's own file. */
+  private void copy(Map<Path, Path> inputs) throws AttemptException, IOException {
+    if (!inputs.isEmpty()) {
+      limits.checkCopies(AttemptLimits.usedBytes(List.copyOf(inputs.values())));
+    }
+    Path draft = folders.component().resolveSibling("copy");
+    for (Map.Entry<Path, Path> input : inputs.entrySet()) {
+      try (FileChannel from = FileChannel.open(input.getValue());
+          FileChannel to = FileChannel.open(draft, CREATE, TRUNCATE_EXISTING, WRITE)) {
+        while (from.transferTo(to.position(), COPY_STEP_BYTES, to) > 0) {
+          if (isCancelled.getAsBoolean()) {
+            throw new AttemptException("outputs-not-stored", "the attempt was cancelled");
+          }
+        }
+      }
+      Path file = folders.component().resolve(input.getKey());
+      var _ = file.resolveSibling("").toFile().setWritable(true);
+      AtomicFile.rename(draft, file);
+    }
+  }
+
+  private void add(List<Path> names) throws AttemptException, IOException {
+    for (Path name : names) {
+      Optional<Path> file = content(name);
+      if (file.isEmpty()) {
+        throw new AttemptException(
+            INVALID,
+            "the output '%s' is neither a regular file nor a link to one in the working folder: write a copy"
+                .formatted(name));
+      }
+      add(name, file.get());
+    }
   }
 
   private void add(Path name, Path file) throws AttemptException, IOException {

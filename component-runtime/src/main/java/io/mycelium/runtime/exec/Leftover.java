@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,9 +46,10 @@ record Leftover(
    * Reads {@code /proc}; empty if the process has ended.
    *
    * @param stdout the {@link #target} of the program's standard output
-   * @param outputs the folders of the output files, as the process sees them
+   * @param outputs the folders of the output files, as the process sees them, each with the test of
+   *     their names
    */
-  static Optional<Leftover> read(long pid, String stdout, List<Path> outputs) {
+  static Optional<Leftover> read(long pid, String stdout, Map<Path, Predicate<Path>> outputs) {
     Path process = PROC.resolve(Long.toString(pid));
     String stat = ProcFile.read(process.resolve("stat"));
     if (stat.isEmpty()) {
@@ -59,13 +61,15 @@ record Leftover(
     for (String number : Objects.requireNonNullElse(descriptors, new String[0])) {
       String target = target(pid, number);
       open.add(target);
-      for (Path folder : outputs) {
-        if (target.startsWith(folder + "/") && writes(process.resolve("fdinfo", number))) {
-          written.put(
-              target.substring(folder.toString().length() + 1),
-              process.resolve("fd", number).toFile().length());
-        }
-      }
+      outputs.forEach(
+          (folder, isOutput) -> {
+            if (target.startsWith(folder + "/") && writes(process.resolve("fdinfo", number))) {
+              String name = target.substring(folder.toString().length() + 1);
+              if (isOutput.test(Path.of(name))) {
+                written.put(name, process.resolve("fd", number).toFile().length());
+              }
+            }
+          });
     }
     // After the name come the state and the parent; the fields 11 to 14 are processor times.
     List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" "));

@@ -9,14 +9,16 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.UsageMeter;
+import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -199,11 +201,20 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
   }
 
-  /** The folders in which the program may write outputs. */
-  private List<Path> resultFolders(ProgramFolders folders) {
-    return slot.spec().scratch()
-        ? List.of(folders.outputs(), folders.component())
-        : List.of(folders.outputs());
+  /** The folders in which the program may write outputs, each with the test of their names. */
+  private Map<Path, Predicate<Path>> resultFolders(ProgramFolders folders) {
+    Map<Path, Predicate<Path>> all = new LinkedHashMap<>();
+    all.put(folders.outputs(), _ -> true);
+    if (slot.spec().scratch()) {
+      all.put(folders.component(), DeclaredOutputs.matcher(slot.spec()));
+    }
+    return all;
+  }
+
+  private long outputBytes(ProgramFolders folders) {
+    return resultFolders(folders).entrySet().stream()
+        .mapToLong(each -> new SlotDirectory(each.getKey(), 0).usedBytes(each.getValue()))
+        .sum();
   }
 
   private TaskOutcome supervise(AttemptProcess child, ProgramFolders folders)
@@ -213,7 +224,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
         new AttemptLimits(
             slot,
             Stream.concat(
-                    resultFolders(folders).stream(),
+                    resultFolders(folders).keySet().stream(),
                     Stream.of(
                         folders.temporary(),
                         folders.sharedMemory(),
@@ -227,17 +238,15 @@ final class ProgramAttempt implements RunningTask, Runnable {
     boolean onlyHelpers;
     boolean mayBeIncomplete;
     try {
-      List<Path> seen = new ArrayList<>();
-      for (Path each : resultFolders(slot.seen(folders))) {
-        seen.add(slot.sandbox() == null ? each.toRealPath() : each);
+      Map<Path, Predicate<Path>> seen = new LinkedHashMap<>();
+      for (Map.Entry<Path, Predicate<Path>> each : resultFolders(slot.seen(folders)).entrySet()) {
+        seen.put(
+            slot.sandbox() == null ? each.getKey().toRealPath() : each.getKey(), each.getValue());
       }
       child.process().begin(output);
       LeftoverWatch leftovers =
           new LeftoverWatch(
-              () ->
-                  Leftovers.of(
-                      child.leftovers(seen),
-                      stdout.sizeBytes() + AttemptLimits.usedBytes(resultFolders(folders))),
+              () -> Leftovers.of(child.leftovers(seen), stdout.sizeBytes() + outputBytes(folders)),
               slot.node().programs().stopGrace(),
               invocation.listener());
       onlyHelpers = awaitExit(child, output, measured, leftovers, meter);
@@ -264,7 +273,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
     int status = onlyHelpers ? 0 : child.process().status();
     exitStatus = status;
     Optional<TaskOutcome> invalid =
-        killAtNanos == null ? new DeclaredOutputs(slot, folders).apply() : Optional.empty();
+        killAtNanos == null
+            ? new DeclaredOutputs(slot, folders, measured, () -> killAtNanos != null).apply()
+            : Optional.empty();
     if (mayBeIncomplete) {
       KilledMarker.addTo(folders.outputs());
     }

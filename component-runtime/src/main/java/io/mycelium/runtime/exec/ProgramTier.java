@@ -90,6 +90,7 @@ public final class ProgramTier implements Tier {
     SlotStorage storage = request.storage();
     Image image = program.sandbox().image();
     ImageTree tree = null;
+    OperationTrees trees;
     try {
       if (image == null) {
         makeReadOnly(files);
@@ -98,6 +99,7 @@ public final class ProgramTier implements Tier {
       } else {
         tree = ImageTree.prepare(files, settings.sandbox().overlay(files, storage.scratch()));
       }
+      trees = new OperationTrees(files, program, remedy.isEmpty());
       Files.createDirectories(storage.data());
     } catch (TimeoutException e) {
       throw new LoadException(
@@ -119,7 +121,7 @@ public final class ProgramTier implements Tier {
                 request,
                 program,
                 files,
-                new OperationTrees(files),
+                trees,
                 memoryBytes,
                 OperationSpec.NONE,
                 remedy.isEmpty() ? settings.sandbox().working() : null,

@@ -1,11 +1,14 @@
 package io.mycelium.runtime.exec;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.runtime.AttemptFolders;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +25,7 @@ import java.util.stream.Stream;
  * attempt's folder, and so outlasts a restart of the node.
  */
 record WorkingFolder(ProgramSlot.Parts slot, ProgramFolders folders) {
-  /** The time of the files in a new scratch folder, by which a later JVM can see a write too. */
+  /** The time of the sources in a new scratch folder, by which a later JVM can see a write too. */
   static final FileTime UNCHANGED = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
 
   private static final Pattern MISSING =
@@ -65,11 +68,14 @@ record WorkingFolder(ProgramSlot.Parts slot, ProgramFolders folders) {
         String mode = tree.executables().contains(source.getKey()) ? "rwxr-xr-x" : "rw-r--r--";
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
         Files.setLastModifiedTime(file, UNCHANGED);
-      } else {
+      } else if (slot.trees().isProtected()) {
         linkOrCopy(source.getValue(), file);
+      } else {
+        Files.copy(source.getValue(), file);
       }
     }
     tree.linkIn(top);
+    slot.trees().check(slot.spec(), top);
     if (slot.spec().scratch()) {
       linkInputs();
     } else {
@@ -88,9 +94,15 @@ record WorkingFolder(ProgramSlot.Parts slot, ProgramFolders folders) {
       }
       Files.createSymbolicLink(link, slot.seen(folders).inputs().resolve(name));
       if (slot.sandbox() == null) {
-        Files.setLastModifiedTime(folders.inputs().resolve(name), UNCHANGED);
+        Files.setLastModifiedTime(folders.inputs().resolve(name), unchangedInput(name));
       }
     }
+  }
+
+  /** The same as {@link #UNCHANGED} for an input. Each has its own, since cp -p copies times. */
+  static FileTime unchangedInput(Path name) {
+    int hash = ByteBuffer.wrap(Digest.of(name.toString().getBytes(UTF_8)).bytes()).getInt();
+    return FileTime.from(UNCHANGED.toInstant().plusSeconds(1L + (hash >>> 3)));
   }
 
   /** The relative paths of all but the folders below one. Follows no link. */

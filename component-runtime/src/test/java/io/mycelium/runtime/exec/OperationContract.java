@@ -155,4 +155,38 @@ abstract class OperationContract {
     assertThat(inScratch("head -c 9000000 /dev/zero >x; sleep 600").text()).contains("disk-limit");
     assertThat(inScratch("mkfifo p; cat <>p >x 2>&1 &", "x").text()).startsWith("failed");
   }
+
+  @Test
+  void sources_areListedAtTheLoad() throws IOException {
+    node.sources = List.of("run", "lib");
+    Path lib = Files.createDirectories(node.root.resolve("fleet/unpacked-1/lib"));
+    Files.writeString(lib.resolve("a.py"), "");
+    LoadedSlot slot = node.script("ls lib");
+    assertThat(lib.toFile().setWritable(true)).isTrue();
+    Files.writeString(Files.createDirectory(lib.resolve("__pycache__")).resolve("a.pyc"), "");
+
+    assertThat(node.start(slot, "").text()).isEqualTo("a.py\n");
+  }
+
+  @Test
+  void copiesOfInputs_countTowardsTheDiskLimit_beforeTheyAreMade() throws IOException {
+    node.inputText = "x".repeat(3 << 20);
+    String links = "echo >log; ln -s 'a book' x1; ln -s 'a book' x2; ";
+    assertThat(inScratch(links, "x*").text()).isEmpty();
+
+    for (int status : List.of(0, 3)) {
+      ProgramFixture.Attempt attempt =
+          inScratch(links + "ln -s x1 x3; exit " + status, "x*", "log");
+      assertThat(attempt.text()).contains(status == 0 ? "[disk-limit]" : "status 3");
+      assertThat(attempt.folders().outputFiles()).containsOnlyKeys("log");
+      assertThat(attempt.folders().root().resolve("work/x1")).isSymbolicLink();
+    }
+  }
+
+  @Test
+  void helper_withAFileThatIsNoOutput_neitherFailsNorHoldsTheTask() throws IOException {
+    assertThat(inScratch("echo >x; mkfifo p; cat <>p >log 2>&1 &", "x").text()).isEmpty();
+    assertThat(inScratch("echo >x; while sleep 0.2; do echo; done >log 2>&1 &", "x").text())
+        .isEmpty();
+  }
 }

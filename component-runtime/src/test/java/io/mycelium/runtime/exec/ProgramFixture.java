@@ -71,6 +71,8 @@ final class ProgramFixture implements AutoCloseable {
   long memoryBytes = MEMORY_BYTES;
   int milliCpus;
   String inputName = "a book";
+  String inputText = "read";
+  Map<String, String> moreInputs = Map.of();
   OperationSpec spec = OperationSpec.NONE;
   @Nullable List<String> sources;
   volatile LongSupplier nanos = System::nanoTime;
@@ -229,7 +231,10 @@ final class ProgramFixture implements AutoCloseable {
   Attempt start(LoadedSlot slot, String input) throws IOException {
     AttemptFolders folders =
         new AttemptFolders(root.resolve("fleet/attempt-" + numbers.incrementAndGet()));
-    Files.writeString(folders.input(inputName), "read");
+    Files.writeString(folders.input(inputName), inputText);
+    for (Map.Entry<String, String> more : moreInputs.entrySet()) {
+      Files.writeString(folders.input(more.getKey()), more.getValue());
+    }
     return start(slot, input, folders, null);
   }
 
