@@ -44,7 +44,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   private final FileFolder cache;
   private final WorkerUploads member;
   private final WorkerFiles worker;
-  private final List<Link> ends = MemoryLink.pair();
+  private volatile List<Link> ends = MemoryLink.pair();
   private final AtomicInteger answers = new AtomicInteger();
   private final AtomicInteger chunks = new AtomicInteger();
 
@@ -74,19 +74,23 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
 
   @Override
   public TimedLink connect(NodeId node) {
+    ends = MemoryLink.pair();
+    Link end = new MembersEnd();
     Thread.startVirtualThread(
         new FutureTask<>(
             () -> {
-              member.serve(new MembersEnd());
+              member.serve(end);
               return true;
             }));
     return new StreamExchange(_ -> ends.getFirst(), () -> 0).timed(ends.getFirst());
   }
 
   private final class MembersEnd implements Link {
+    private final Link end = ends.getLast();
+
     @Override
     public Optional<byte[]> read() throws IOException {
-      Optional<byte[]> chunk = ends.getLast().read();
+      Optional<byte[]> chunk = end.read();
       chunks.incrementAndGet();
       return released && answers.get() % 2 == 0
           ? chunk.map(
@@ -97,17 +101,17 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     @Override
     public void write(byte[] chunk) throws IOException {
       answers.incrementAndGet();
-      ends.getLast().write(chunk);
+      end.write(chunk);
     }
 
     @Override
     public void finish() throws IOException {
-      ends.getLast().finish();
+      end.finish();
     }
 
     @Override
     public void close() {
-      ends.getLast().close();
+      end.close();
     }
   }
 
@@ -168,6 +172,21 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
 
     assertThatThrownBy(() -> worker.keep(List.of(file))).hasMessageContaining("run the task again");
     assertThat(cache.has(file)).isFalse();
+  }
+
+  @Test
+  void keep_withADamagedListOfChunks_succeedsAtTheNextTry() throws IOException {
+    StoredFile file = worker.add(Files.write(temp.resolve("out"), new byte[3 << 20]));
+    Path list = Path.of(cache.open(file.digest()).orElseThrow() + ".chunks");
+    Files.write(list, new byte[(int) Files.size(list)]);
+
+    assertThatThrownBy(() -> worker.keep(List.of(file)))
+        .isInstanceOfSatisfying(
+            FileStoreException.class,
+            e -> assertThat(e.reason()).isEqualTo(FileStoreException.Reason.UNAVAILABLE));
+    worker.keep(List.of(file));
+
+    assertThat(disk.verify(file.digest())).isTrue();
   }
 
   @Test

@@ -236,8 +236,12 @@ public final class WorkerFiles implements FileStore {
       FileReader reader = new FileReader(content.layout(), offset, file.sizeBytes(), parts(link));
       reader.from(content);
       if (!reader.isDone()) {
-        var _ = folder.verify(file.digest());
-        throw gone(file);
+        // If only the list of its chunks was damaged, this mends it, and the next try succeeds.
+        throw folder.verify(file.digest())
+            ? new FileStoreException(
+                Reason.UNAVAILABLE,
+                "the worker had to verify file %s anew; try again".formatted(file.digest()))
+            : gone(file);
       }
     }
   }
