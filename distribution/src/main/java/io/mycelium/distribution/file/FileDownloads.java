@@ -48,10 +48,13 @@ public final class FileDownloads implements AutoCloseable {
     this.folder = folder;
     this.random = random;
     this.nanos = nanos;
-    this.early = new FileUploads(folder, folder.newDraft(), _ -> {});
+    this.early = new FileUploads(folder, folder.root().resolve("downloads"), _ -> {});
   }
 
-  /** The copies that arrive in order: of huge files, and of uploads to other nodes. */
+  /**
+   * The copies that arrive in order: of huge files, and of uploads to other nodes. They outlast a
+   * restart, until they are dropped as idle.
+   */
   public FileUploads early() {
     return early;
   }

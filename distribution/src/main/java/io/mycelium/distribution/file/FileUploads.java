@@ -136,7 +136,7 @@ public final class FileUploads {
 
   /** A reader that continues an upload with {@code source}, which is the file or its beginning. */
   public FileReader continuing(StoredFile file, StoredFile source) {
-    long start = write(file, 0, new byte[0]);
+    long start = caughtUp(file, folder::newCopy);
     return FileReader.unverified(
         source, start, appending(file, start, folder::newCopy, Progress.NONE));
   }
@@ -144,9 +144,20 @@ public final class FileUploads {
   /** A reader that completes an upload with verified chunks, and gives it the times of a copy. */
   public FileReader completing(FileCopy copy, ContentLayout layout, Progress progress) {
     StoredFile file = copy.file();
-    long start = write(file, 0, new byte[0]);
+    long start = caughtUp(file, _ -> copy);
     return new FileReader(
         layout, start, file.sizeBytes(), appending(file, start, _ -> copy, progress));
+  }
+
+  /** Where an upload ends, once all that had arrived before a restart is hashed. */
+  private long caughtUp(StoredFile file, Function<StoredFile, FileCopy> times) {
+    for (long end = 0; ; ) {
+      long hashed = write(file, 0, new byte[0], times);
+      if (hashed == end) {
+        return end;
+      }
+      end = hashed;
+    }
   }
 
   private OutputStream appending(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
@@ -13,9 +14,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +117,33 @@ final class HugeFilesTest extends FileFleetFixture {
     assertThat(seen).containsExactly(3L * MIB, file.sizeBytes());
     assertThat(second.folder.find(file.digest())).contains(copy);
     assertThat(second.folder.verify(file.digest())).isTrue();
+  }
+
+  @Test
+  void download_inOrder_continuesAfterARestart_unlessItHasBeenIdle() throws IOException {
+    StoredFile file = plant("first", 11 * GIB, bytes(CHUNK));
+    FileCopy copy = FileCopy.of(file, 2_000, 1_000);
+    FileFleet.Node first = fleet.start("first", "host", 50 * GIB);
+    ContentLayout layout = first.files.peers().layout(file, List.of(first.id));
+    first.stop();
+    FileFleet.Node second = fleet.start("second", "host", 50 * GIB);
+    var _ = second.downloads.early().write(file, 0, bytes(9));
+    second.stop();
+    Path part;
+    try (Stream<Path> all = Files.walk(temp.resolve("second"))) {
+      part = all.filter(each -> each.endsWith(NAME + "-" + 11 * GIB)).findAny().orElseThrow();
+    }
+    var _ = sparse(part, 260L * MIB, new byte[0]);
+    second = fleet.start("second", "host", 50 * GIB);
+    FileUploads early = second.downloads.early();
+
+    var _ = early.completing(copy, layout, (_, _) -> {});
+
+    assertThat(early.awaitOffset(file, 0, Duration.ZERO)).isEqualTo(260L * MIB);
+    second.stop();
+    var _ = fleet.start("second", "host", 50 * GIB);
+    fleet.after(Duration.ofMinutes(6));
+    assertThat(part).doesNotExist();
   }
 
   @Test
