@@ -103,8 +103,8 @@ public final class CgroupConfinement implements Confinement {
     boolean inside = name.isEmpty() || own.isUnit();
     ControlGroup group = inside ? own : own.parent();
     try {
-      if (own.isUnit() && !own.isLeftAlone()) {
-        throw new IOException("systemd would undo the limits: its unit needs Delegate=yes");
+      if (own.isUnit()) {
+        Delegation.require(own, "systemctl");
       }
       List<String> offered = group.offered();
       List<String> controllers = CONTROLLERS.stream().filter(offered::contains).toList();

@@ -65,8 +65,8 @@ record ControlGroup(Path path) {
     return name.endsWith(".service") || name.endsWith(".scope");
   }
 
-  /** Whether systemd has delegated the group; since version 251 it marks such groups. */
-  boolean isLeftAlone() throws IOException {
+  /** Whether the group has systemd's mark of a {@link Delegation}. */
+  boolean isMarkedAsDelegated() throws IOException {
     UserDefinedFileAttributeView marks =
         Files.getFileAttributeView(path, UserDefinedFileAttributeView.class);
     return marks != null && marks.list().contains("delegate");
