@@ -85,6 +85,10 @@ END
 $inside docker-registry serve registry.yml >registry.log 2>&1 &
 echo $! >registry.pid
 
+mknod -m 666 home/gpu0 c 1 5
+mknod -m 666 home/gpuctl c 1 5
+mkdir home/driver
+echo driver >home/driver/version
 echo offered >home/data/x
 cat >home/fleet/mycelium.conf <<END
 mycelium.instance.idle-grace = 2s
@@ -94,6 +98,10 @@ mycelium.programs {
   folders.drop { path = "$work/home/drop", components = [reader], writable = true }
   folders.all { path = "$work/home", components = [other] }
   devices.zeros { path = "/dev/zero", components = [reader] }
+  devices.gpu {
+    path = "$work/home/gpu0", other-paths = ["$work/home/gpuctl"], libraries = ["$work/home/driver"]
+    exclusive = true, components = [trainer]
+  }
 }
 END
 chmod -R a+rX installed programs

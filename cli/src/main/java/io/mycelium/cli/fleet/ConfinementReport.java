@@ -24,7 +24,8 @@ final class ConfinementReport {
     if (remedy.isEmpty() && !facts.capabilities().contains(Sandbox.CAPABILITY)) {
       add(node, "not reported");
     } else {
-      add(node, remedy, limits);
+      String readOnly = KubernetesReport.remedy(facts, Sandbox.WRITABLE_IMAGES);
+      add(node, remedy, readOnly.isEmpty() ? limits : limits + ", read-only images: " + readOnly);
     }
   }
 

@@ -9,13 +9,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  * Reads a program's standard error into its log, and its standard output into a file or the log.
  */
 final class AttemptOutput {
+  private static final int MAX_LAST_LINES = 5;
 
   private final StdoutFile stdout;
   private final boolean logsStdout;
   private final long maxBytes;
   private final Consumer<String> log;
-  private final AtomicReference<String> lastError = new AtomicReference<>("");
-  private final AtomicReference<String> lastPrinted = new AtomicReference<>("");
+  private final Deque<String> lastError = new ConcurrentLinkedDeque<>();
+  private final Deque<String> lastPrinted = new ConcurrentLinkedDeque<>();
   private CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
   private volatile @Nullable AttemptException failure;
 
@@ -63,7 +65,7 @@ final class AttemptOutput {
         spool(LogSpool.STDERR, loggedLines, lastError));
   }
 
-  private LogSpool spool(String stream, LongSupplier loggedLines, AtomicReference<String> last)
+  private LogSpool spool(String stream, LongSupplier loggedLines, Deque<String> last)
       throws IOException {
     LogSpool spool =
         LogSpool.open(stdout.attemptFolder(), stream, loggedLines, line -> log(line, last));
@@ -130,7 +132,7 @@ final class AttemptOutput {
     }
   }
 
-  private void readLog(InputStream from, AtomicReference<String> last) {
+  private void readLog(InputStream from, Deque<String> last) {
     LineSplitter lines = new LineSplitter(line -> log(line, last));
     byte[] buffer = new byte[8 << 10];
     try (from) {
@@ -144,15 +146,18 @@ final class AttemptOutput {
     }
   }
 
-  private void log(String line, AtomicReference<String> last) {
+  private void log(String line, Deque<String> last) {
     String text = TerminalLine.shown(line);
     remember(text, last);
     log.accept(text);
   }
 
-  private static void remember(String text, AtomicReference<String> last) {
+  private static void remember(String text, Deque<String> last) {
     if (!text.isBlank()) {
-      last.set(text);
+      last.add(text);
+      if (last.size() > MAX_LAST_LINES) {
+        last.removeFirst();
+      }
     }
   }
 
@@ -176,9 +181,9 @@ final class AttemptOutput {
     }
   }
 
-  /** The last logged line that is not blank, from standard error if that has one; or empty. */
-  String lastLine() {
-    return lastError.get().isEmpty() ? lastPrinted.get() : lastError.get();
+  /** The last logged lines that are not blank, from standard error if that has any. */
+  List<String> lastLines() {
+    return List.copyOf(lastError.isEmpty() ? lastPrinted : lastError);
   }
 
   /** The result of a program that has succeeded. */

@@ -144,6 +144,7 @@ final class AttemptProcess {
     long number = NUMBERS.incrementAndGet();
     // The mark ends with a non-digit, so that no mark is a prefix of another.
     String mark = NodeLease.taskMark(node, PID, attempt.task()) + "attempt-" + number + ";";
+    slot.claim().noteHolder(mark);
     ProcessBuilder builder = new ProcessBuilder().directory(folders.component().toFile());
     Sandbox.Command command = command(slot, attempt, folders, line, builder.environment());
     builder.environment().put(ProcessTree.VARIABLE, mark);
@@ -215,6 +216,8 @@ final class AttemptProcess {
     if (root != null) {
       variables.remove("MYCELIUM_JAVA");
       declared.put("HOME", root.user(slot.program().sandbox().user()).home());
+      // As root, GNU tar would restore the owners of files, and fail.
+      declared.put("TAR_OPTIONS", "--no-same-owner");
       declared.putAll(Image.env(root.path()));
     }
     declared.putAll(slot.program().env());
@@ -246,16 +249,13 @@ final class AttemptProcess {
       return new Sandbox.Command(line.words(), List.of());
     }
     boolean network = slot.program().network() || attempt.port() != 0;
+    SandboxMounts mounts = SandboxMounts.of(slot, attempt, folders);
     return sandbox.around(
         line.words(),
-        line.declared(),
+        mounts.offers().addTo(line.declared()),
         folders,
         new Sandbox.Options(
-            slot.names(),
-            network,
-            slot.spec().scratch(),
-            linger(slot, attempt),
-            SandboxMounts.of(slot, attempt, folders)));
+            slot.names(), network, slot.spec().scratch(), linger(slot, attempt), mounts));
   }
 
   static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {

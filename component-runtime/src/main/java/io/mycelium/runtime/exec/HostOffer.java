@@ -18,9 +18,17 @@ import java.util.stream.Stream;
  *
  * @param writable whether programs may change a folder; a device is always open for both
  * @param components the programs that may ask for it
+ * @param driver what programs get with a device
+ * @param exclusive whether only one attempt on the machine may have the device at a time
  */
 public record HostOffer(
-    Kind kind, String name, Path path, boolean writable, List<ComponentId> components) {
+    Kind kind,
+    String name,
+    Path path,
+    boolean writable,
+    List<ComponentId> components,
+    Driver driver,
+    boolean exclusive) {
   private static final int FILE_TYPE = 0170000;
   private static final int CHARACTER_DEVICE = 0020000;
 
@@ -46,6 +54,40 @@ public record HostOffer(
     }
   }
 
+  /**
+   * The files that a device's driver needs.
+   *
+   * @param otherPaths further device files, which several offers may share
+   * @param libraries folders of shared libraries
+   */
+  public record Driver(List<Path> otherPaths, List<Path> libraries) {
+    static final Driver NONE = new Driver(List.of(), List.of());
+
+    /** Refuses a relative path, and one that {@code LD_LIBRARY_PATH} can't hold. */
+    public Driver {
+      otherPaths = absolute(otherPaths);
+      libraries = absolute(libraries);
+      for (Path each : libraries) {
+        if (each.toString().chars().anyMatch(c -> ":;$".indexOf(c) >= 0)) {
+          throw new IllegalArgumentException(
+              "the library folder %s may not have ':', ';' or '$' in its path".formatted(each));
+        }
+      }
+    }
+
+    private static List<Path> absolute(List<Path> paths) {
+      for (Path each : paths) {
+        if (!each.isAbsolute()) {
+          throw new IllegalArgumentException("'%s' is no absolute path".formatted(each));
+        }
+      }
+      return paths.stream().map(Path::normalize).distinct().toList();
+    }
+  }
+
+  /** A path of an offer, and how the kernel has resolved it. */
+  record Part(Kind kind, Path path, HostPath found) {}
+
   /** Refuses a malformed name, a relative path, and an offer to nobody. */
   public HostOffer {
     SandboxSpec.checkNames(List.of(name));
@@ -54,6 +96,12 @@ public record HostOffer(
     }
     path = path.normalize();
     components = List.copyOf(components);
+  }
+
+  /** An offer of one path, which any number of attempts may have. */
+  public HostOffer(
+      Kind kind, String name, Path path, boolean writable, List<ComponentId> components) {
+    this(kind, name, path, writable, components, Driver.NONE, false);
   }
 
   /** The capabilities that a node needs for a release. */
@@ -99,43 +147,67 @@ public record HostOffer(
   }
 
   /**
-   * Finds the offered file. Blocks for as long as a file server does not answer.
+   * Finds the offered files. Blocks for as long as a file server does not answer.
    *
    * @param trusted the paths that every sandbox shows, and those of the code that the node runs
    */
   HostOffers.Found inspect(Path fleet, List<Path> trusted) {
-    HostPath found = HostPath.of(path);
-    return new HostOffers.Found(this, found, problem(found, fleet, trusted));
+    List<Part> parts =
+        Stream.of(
+                parts(kind, List.of(path)),
+                parts(Kind.DEVICES, driver.otherPaths()),
+                parts(Kind.FOLDERS, driver.libraries()))
+            .flatMap(each -> each)
+            .toList();
+    return new HostOffers.Found(
+        this,
+        parts,
+        parts.stream()
+            .map(part -> problem(part, fleet, trusted))
+            .filter(problem -> !problem.isEmpty())
+            .findFirst()
+            .orElse(""));
   }
 
-  private String problem(HostPath found, Path fleet, List<Path> trusted) {
+  private static Stream<Part> parts(Kind kind, List<Path> paths) {
+    return paths.stream().map(each -> new Part(kind, each, HostPath.of(each)));
+  }
+
+  private String problem(Part part, Path fleet, List<Path> trusted) {
+    HostPath found = part.found();
+    boolean isFolder = part.kind() == Kind.FOLDERS;
     BasicFileAttributes file = found.file();
     if (file == null) {
       return "%s does not exist or is out of reach: attach it, or correct %s"
-          .formatted(path, setting());
+          .formatted(part.path(), setting());
     }
     MountTable mounts = MountTable.read();
     if (withItsLinks(fleet)
         .map(HostPath::of)
         .anyMatch(
-            part ->
-                found.overlaps(part)
-                    || (part.file() != null && mounts.overlap(found.real(), part.real())))) {
+            own ->
+                found.overlaps(own)
+                    || (own.file() != null && mounts.overlap(found.real(), own.real())))) {
       return "%s overlaps the fleet's directory, which programs must not see: offer a folder beside it"
-          .formatted(path);
+          .formatted(part.path());
     }
-    if (kind == Kind.FOLDERS ? !file.isDirectory() : !isCharacterDevice(found.real())) {
+    if (isFolder ? !file.isDirectory() : !isCharacterDevice(found.real())) {
       return "%s is no %s: correct %s"
-          .formatted(path, kind == Kind.FOLDERS ? "folder" : "character device", setting());
+          .formatted(part.path(), isFolder ? "folder" : "character device", setting());
     }
     // The program of another node may have made the link, through a folder that is offered there.
-    if (kind == Kind.FOLDERS && !found.real().equals(path)) {
+    if (isFolder && !found.real().equals(part.path())) {
       return "%s leads through a link, which someone could redirect: if %s is the folder that you mean, name that in %s"
-          .formatted(path, found.real(), setting());
+          .formatted(part.path(), found.real(), setting());
     }
     if (!Files.isReadable(found.real()) || (writable && !Files.isWritable(found.real()))) {
       return "the node's user can't %s %s: give it access"
-          .formatted(writable ? "read and write" : "read", path);
+          .formatted(writable ? "read and write" : "read", part.path());
+    }
+    if (driver.libraries().contains(part.path())
+        && Files.exists(found.real().resolve("libc.so.6"))) {
+      return "%s holds the C library, which would replace that of an image: copy the driver's libraries into a folder of their own, and name that in %s"
+          .formatted(part.path(), setting());
     }
     return trusted.stream()
         .filter(each -> writable && HostPath.of(each).leadsThrough(found))

@@ -21,7 +21,12 @@ final class HostOffers {
   static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   /** The result of an inspection; without a problem, the offer is sound by itself. */
-  record Found(HostOffer offer, HostPath path, String problem) {}
+  record Found(HostOffer offer, List<HostOffer.Part> parts, String problem) {
+    /** Where the offer's own path leads. */
+    HostPath path() {
+      return parts.getFirst().found();
+    }
+  }
 
   /** An inspection; {@code answered} completes with false when its time is over. */
   private record Inspection(CompletableFuture<?> ended, CompletableFuture<Boolean> answered) {}
@@ -51,9 +56,8 @@ final class HostOffers {
     return problems;
   }
 
-  /** Bubblewrap's words for an offer that a program asks for. Blocks up to the limit. */
-  List<String> mount(HostOffer.Kind kind, String name, ComponentId program)
-      throws AttemptException {
+  /** The sound offer that a program asks for. Blocks up to the limit. */
+  Found require(HostOffer.Kind kind, String name, ComponentId program) throws AttemptException {
     String wanted = kind.capability(name, program);
     HostOffer offer =
         offers.stream()
@@ -72,7 +76,7 @@ final class HostOffers {
     if (!problem.isEmpty()) {
       throw AttemptException.notStarted(problem);
     }
-    return offer.mount(found.path().real());
+    return found;
   }
 
   private Found found(HostOffer offer) {
@@ -119,6 +123,7 @@ final class HostOffers {
   }
 
   private static boolean isInside(Found inner, Found outer) {
-    return outer.offer().writable() && inner.path().leadsThrough(outer.path());
+    return outer.offer().writable()
+        && inner.parts().stream().anyMatch(part -> part.found().leadsThrough(outer.path()));
   }
 }

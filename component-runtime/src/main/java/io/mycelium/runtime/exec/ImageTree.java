@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -22,14 +23,15 @@ record ImageTree(Path path, boolean conda, Overlay overlay, boolean hasShell) {
   /** The files that the node supplies. */
   static final List<String> NETWORK_FILES = List.of("/etc/hosts", "/etc/resolv.conf");
 
-  private static final List<String> MOUNT_POINTS = List.of("proc", "dev", "tmp", "mycelium", "etc");
+  private static final List<String> MOUNT_POINTS =
+      List.of("proc", "dev", "sys", "tmp", "mycelium", "etc");
   private static final int MAX_ACCOUNTS_BYTES = 1 << 20;
 
   /** The one user of a sandbox. */
   record User(String uid, String gid, String home) {}
 
   static ImageTree ofConda(Path path) {
-    return new ImageTree(path, true, new Overlay.None(), false);
+    return new ImageTree(path, true, new Overlay.None(""), false);
   }
 
   /** Makes each mount point a real folder or file, since bubblewrap would follow a link. */
@@ -92,8 +94,10 @@ record ImageTree(Path path, boolean conda, Overlay overlay, boolean hasShell) {
     return false;
   }
 
-  boolean canMountConda() {
-    return isRealFolder(Path.of(path + Image.CONDA_PREFIX));
+  /** Whether a path of the image is a folder, and only real folders are on its way. */
+  boolean hasFolder(Path inside) {
+    return IntStream.rangeClosed(1, inside.getNameCount())
+        .allMatch(end -> Files.isDirectory(path.resolve(inside.subpath(0, end)), NOFOLLOW_LINKS));
   }
 
   /** Looks up {@code USER[:GROUP]}; a number needs no entry. */

@@ -81,8 +81,8 @@ sealed interface Overlay {
     }
   }
 
-  /** The image is read-only. */
-  record None() implements Overlay {
+  /** The image is read-only; the remedy begins with the cause. */
+  record None(String remedy) implements Overlay {
     @Override
     public Mount over(Path tree, Path changes, String at) {
       return new Mount(List.of(), List.of("--ro-bind", tree.toString(), at));

@@ -78,7 +78,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     slot.queue()
         .add(
             this,
-            slot.memoryBytes(),
+            new ProgramQueue.Need(slot.memoryBytes(), slot.claim()),
             invocation.priority(),
             new Lane(invocation.submitter(), invocation.job()),
             why -> {
@@ -104,6 +104,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       result = new TaskOutcome.Failed("the node could not run the program: " + e);
     } finally {
       limits = null;
+      slot.claim().release();
       if (!invocation.isCheck() && !resumes) {
         slot.queue().release(slot.memoryBytes());
       }
@@ -276,7 +277,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
           .orElseThrow()
           .lost("it has failed, and the Java runtime in its sandbox was deleted");
     }
-    return new AttemptException("program-failed", failure(status, output.lastLine(), measured))
+    return new AttemptException("program-failed", failure(status, output.lastLines(), measured))
         .outcome();
   }
 
@@ -326,14 +327,15 @@ final class ProgramAttempt implements RunningTask, Runnable {
         Math.clamp(ageNanos / 8, MIN_CHECK_INTERVAL.toNanos(), MAX_CHECK_INTERVAL.toNanos()));
   }
 
-  private String failure(int status, String lastLine, AttemptLimits measured) {
+  private String failure(int status, List<String> lastLines, AttemptLimits measured) {
+    String lastLine = lastLines.isEmpty() ? "" : lastLines.getLast();
     StringBuilder text = new StringBuilder("the program exited with status " + status);
     if (status > SIGNALS && status <= SIGNALS + MAX_SIGNAL) {
       text.append(" (signal %d)".formatted(status - SIGNALS));
     }
     text.append(measured.hint(status, lastLine));
     text.append(WorkingFolder.hint(slot.spec(), lastLine));
-    slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLine)));
+    slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLines)));
     // The reason is stored in an event, and the line might show a secret.
     if (!lastLine.isEmpty() && !hasSecrets) {
       text.append(": ").append(FailureText.cut(lastLine.strip(), MAX_QUOTED_LENGTH));

@@ -39,6 +39,7 @@ final class ProgramSlot implements LoadedSlot {
    * @param sandbox null if attempts run without one
    * @param state watches the quota of the component's state folder
    * @param images those of one attempt
+   * @param claim the exclusive devices of one attempt
    */
   record Parts(
       ProgramTier.Settings node,
@@ -53,7 +54,8 @@ final class ProgramSlot implements LoadedSlot {
       QuotaWatch state,
       ProgramQueue queue,
       Executor threads,
-      List<ImageTree> images) {
+      List<ImageTree> images,
+      DeviceLocks.Claim claim) {
     /** The image that is the attempt's root. */
     Optional<ImageTree> root() {
       return images.stream().filter(image -> !image.conda()).findFirst();
@@ -69,7 +71,10 @@ final class ProgramSlot implements LoadedSlot {
       return sandbox == null ? folders : ProgramFolders.SANDBOXED;
     }
 
-    /** The parts of one attempt. A health check runs in all files of the component. */
+    /**
+     * The parts of one attempt. A health check runs in all files of the component, and shares the
+     * devices of the attempt that it checks.
+     */
     Parts of(TaskInvocation attempt, List<ImageTree> its) {
       OperationSpec own = program.specOf(attempt.operation());
       return new Parts(
@@ -85,7 +90,18 @@ final class ProgramSlot implements LoadedSlot {
           state,
           queue,
           threads,
-          its);
+          its,
+          node.sandbox().locks().claim(attempt.isCheck() ? List.of() : exclusiveOffers()));
+    }
+
+    private List<HostOffer> exclusiveOffers() {
+      return node.programs().offers().stream()
+          .filter(
+              offer ->
+                  offer.exclusive()
+                      && offer.components().contains(request.component())
+                      && program.sandbox().devices().contains(offer.name()))
+          .toList();
     }
 
     /** A copy with the node's sandbox, which may have begun to work since the load. */
@@ -103,7 +119,8 @@ final class ProgramSlot implements LoadedSlot {
           state,
           queue,
           threads,
-          images);
+          images,
+          claim);
     }
   }
 

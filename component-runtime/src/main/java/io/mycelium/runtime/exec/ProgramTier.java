@@ -127,7 +127,8 @@ public final class ProgramTier implements Tier {
                 state,
                 queue,
                 threads,
-                List.of()),
+                List.of(),
+                settings.sandbox().locks().claim(List.of())),
             remedy,
             tree,
             this::loaded);

@@ -29,6 +29,9 @@ public final class Sandbox {
   /** The name of the capability of a node on which programs run in the sandbox. */
   public static final String CAPABILITY = "sandbox";
 
+  /** The name of the capability of a node on which programs may write to their images. */
+  public static final String WRITABLE_IMAGES = "writable-images";
+
   /**
    * Begins the {@link #remedy} of a node that loads no program for lack of the sandbox. INVARIANT:
    * nodes store it as the code for that, so it never changes.
@@ -82,6 +85,7 @@ public final class Sandbox {
   private final Path hidden;
   private final String searchPath;
   private final HostOffers offers;
+  private final DeviceLocks locks;
   private volatile @Nullable Working working;
   private volatile @Nullable Overlay overlay;
 
@@ -196,6 +200,7 @@ public final class Sandbox {
     this.settings = settings;
     this.hidden = hidden;
     this.searchPath = searchPath;
+    this.locks = new DeviceLocks(hidden.resolve("device-locks"));
     List<Path> trusted = new ArrayList<>(settings.visiblePaths());
     trusted.add(JAVA_HOME);
     trusted.add(Path.of(System.getProperty("java.class.path", "").split(":", 2)[0]));
@@ -215,6 +220,10 @@ public final class Sandbox {
 
   HostOffers offers() {
     return offers;
+  }
+
+  DeviceLocks locks() {
+    return locks;
   }
 
   /** Why there is no sandbox, and what to do; empty if programs run in it. May block. */
@@ -261,7 +270,11 @@ public final class Sandbox {
 
   private static String broken(String how) {
     return "bubblewrap does not work here (%s); %s"
-        .formatted(how, SandboxObstacles.remedy(name -> ProcFile.read(Path.of("/proc", name))));
+        .formatted(how, SandboxObstacles.remedy(Sandbox::proc));
+  }
+
+  private static String proc(String name) {
+    return ProcFile.read(Path.of("/proc", name));
   }
 
   /** Null unless {@link #remedy} has found it to work; after that, it is never given up. */
@@ -280,6 +293,7 @@ public final class Sandbox {
       return known;
     }
     Command start = Objects.requireNonNull(working).start();
+    List<String> failures = new ArrayList<>();
     for (Overlay candidate : Overlay.candidates(searchPath)) {
       try {
         Overlay.Mount mount = candidate.over(tree, changes.toAbsolutePath(), "/mycelium");
@@ -287,10 +301,12 @@ public final class Sandbox {
             Stream.of(mount.launcher(), start.words(), mount.words())
                 .flatMap(List::stream)
                 .toList();
-        if (probe(new Command(words, start.opened())).isEmpty()) {
+        Optional<String> failure = probe(new Command(words, start.opened()));
+        if (failure.isEmpty()) {
           overlay = candidate;
           return candidate;
         }
+        failures.add(failure.get());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new TimeoutException("interrupted");
@@ -298,7 +314,7 @@ public final class Sandbox {
         FileTree.delete(changes);
       }
     }
-    return new Overlay.None();
+    return new Overlay.None(SandboxObstacles.ofOverlay(failures.getFirst(), Sandbox::proc));
   }
 
   /** The beginning of every command line, without any file of the node. */

@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param last bubblewrap's words for the other mounts
  */
 record SandboxMounts(
-    @Nullable ImageTree root, Overlay.Mount first, List<String> last, Path workdir) {
+    @Nullable ImageTree root,
+    Overlay.Mount first,
+    List<String> last,
+    Path workdir,
+    OfferMounts offers) {
   private static final Pattern CHANGES_USER =
       Pattern.compile(
           "(?i)chown|chgrp|ownership|set(e|re|res)?[ug]id|(set ?|init)groups|switching to|\\b(su|sudo|runuser|setpriv|gosu|su-exec):");
@@ -33,9 +37,10 @@ record SandboxMounts(
       throws AttemptException, IOException {
     SandboxSpec spec = slot.program().sandbox();
     ImageTree root = slot.root().orElse(null);
-    List<String> last = offers(slot);
+    OfferMounts offers = OfferMounts.of(slot);
+    List<String> last = new ArrayList<>(offers.words());
     for (ImageTree conda : slot.images().stream().filter(ImageTree::conda).limit(1).toList()) {
-      if (root != null && !root.canMountConda()) {
+      if (root != null && !root.hasFolder(Path.of(Image.CONDA_PREFIX))) {
         throw AttemptException.notStarted(
             "the image has a link or a file on the way to %s: build it with a folder there"
                 .formatted(Image.CONDA_PREFIX));
@@ -52,7 +57,8 @@ record SandboxMounts(
     }
     Path workdir = workdir(slot, attempt);
     if (root == null) {
-      return new SandboxMounts(null, new Overlay.Mount(List.of(), List.of()), last, workdir);
+      return new SandboxMounts(
+          null, new Overlay.Mount(List.of(), List.of()), last, workdir, offers);
     }
     ImageTree.User user = root.user(spec.user());
     Overlay.Mount mount = root.overlay().over(root.path(), folders.overlay(), "/");
@@ -61,7 +67,11 @@ record SandboxMounts(
     words.addAll(mount.words());
     words.addAll(List.of("--tmpfs", "/mycelium"));
     return new SandboxMounts(
-        root, new Overlay.Mount(mount.launcher(), words), last, created(workdir, root, folders));
+        root,
+        new Overlay.Mount(mount.launcher(), words),
+        last,
+        created(workdir, root, folders),
+        offers);
   }
 
   /** A health command is the author's own, and so runs in the component's files. */
@@ -89,16 +99,6 @@ record SandboxMounts(
     return workdir;
   }
 
-  private static List<String> offers(ProgramSlot.Parts slot) throws AttemptException {
-    List<String> words = new ArrayList<>();
-    for (HostOffer.Kind kind : HostOffer.Kind.values()) {
-      for (String name : kind.askedIn(slot.program().sandbox())) {
-        words.addAll(slot.node().sandbox().offers().mount(kind, name, slot.request().component()));
-      }
-    }
-    return words;
-  }
-
   /** The word to execute. Only the sandbox can look up the programs of an image. */
   static String executable(ProgramSlot.Parts slot, TaskInvocation attempt, String word) {
     boolean own =
@@ -108,19 +108,32 @@ record SandboxMounts(
     return own ? "./" + word : word;
   }
 
-  /** A clause on what a program may have tried that an image does not allow here; may be empty. */
-  static String hint(ImageTree root, String lastLine) {
-    if (CHANGES_USER.matcher(lastLine).find()) {
+  /**
+   * A clause on what a program may have tried that an image does not allow here; may be empty.
+   *
+   * @param lastLines the end of its log, since a summary often follows the cause
+   */
+  static String hint(ImageTree root, List<String> lastLines) {
+    return lastLines.reversed().stream()
+        .map(line -> hint(root, line))
+        .filter(hint -> !hint.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private static String hint(ImageTree root, String line) {
+    if (CHANGES_USER.matcher(line).find()) {
       return ", perhaps because an image has only one user here, so chown and su fail (set 'user' in component.yaml to the one that it changes to, or skip that step with 'command')";
     }
-    if (lastLine.matches(".*exec: .*not found")) {
+    if (line.matches(".*exec: .*not found")) {
       return ", perhaps because the image lacks the program, the interpreter in its first line, or its C library (conda's programs need glibc)";
     }
-    if (LOW_PORT.matcher(lastLine).find()) {
+    if (LOW_PORT.matcher(line).find()) {
       return ", perhaps because it may not use a port below 1024 (let it listen on $PORT)";
     }
-    return !root.writable() && READ_ONLY.matcher(lastLine).find()
-        ? ", perhaps because images are read-only on this node (write to $TMPDIR, or give the node Linux 5.11, a local file system, and util-linux or bubblewrap 0.11)"
+    return root.overlay() instanceof Overlay.None(String remedy) && READ_ONLY.matcher(line).find()
+        ? ", perhaps because images are read-only on this node (write to $TMPDIR, or see to the cause: %s)"
+            .formatted(remedy)
         : "";
   }
 }

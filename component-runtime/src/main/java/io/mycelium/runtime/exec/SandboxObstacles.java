@@ -20,6 +20,23 @@ final class SandboxObstacles {
 
   private SandboxObstacles() {}
 
+  /** Why images are read-only, by the message of the best overlay's test, and what to do. */
+  static String ofOverlay(String said, UnaryOperator<String> proc) {
+    String remedy;
+    if (!said.startsWith("unshare:")) {
+      remedy = "give the node Linux 5.11, a local file system, and util-linux or bubblewrap 0.11";
+    } else if (isRestrictedByAppArmor(proc)) {
+      remedy = "give unshare an AppArmor profile with the rule 'userns,' (docs/authors/images.md)";
+    } else {
+      remedy = "let unshare make user namespaces, or install bubblewrap 0.11";
+    }
+    return "no overlay can be mounted (%s); %s, and run 'mycelium restart'".formatted(said, remedy);
+  }
+
+  private static boolean isRestrictedByAppArmor(UnaryOperator<String> proc) {
+    return proc.apply("sys/kernel/apparmor_restrict_unprivileged_userns").strip().equals("1");
+  }
+
   /**
    * The remedy for each obstacle that the machine has.
    *
@@ -33,7 +50,7 @@ final class SandboxObstacles {
     if (proc.apply("sys/kernel/unprivileged_userns_clone").strip().equals("0")) {
       found.add("user namespaces are off: run 'sysctl kernel.unprivileged_userns_clone=1'");
     }
-    if (proc.apply("sys/kernel/apparmor_restrict_unprivileged_userns").strip().equals("1")) {
+    if (isRestrictedByAppArmor(proc)) {
       found.add("AppArmor restricts user namespaces: " + APPARMOR);
     }
     if (proc.apply("self/attr/current").contains("(enforce)")) {

@@ -40,6 +40,7 @@ final class SharedSandbox implements AutoCloseable {
   private final AttemptProcess sandbox;
   private final CompletableFuture<Integer> exit;
   private final List<Set<PosixFilePermission>> modes;
+  private final List<Path> mountPoints;
   private final String marker = "~" + UUID.randomUUID();
 
   /** Sent before the first command. */
@@ -53,6 +54,11 @@ final class SharedSandbox implements AutoCloseable {
       throws AttemptException, IOException {
     this.slot = slot;
     this.folders = folders;
+    this.mountPoints =
+        Stream.concat(
+                Objects.requireNonNull(slot.sandbox()).visible().stream(),
+                OfferMounts.of(slot).places().stream())
+            .toList();
     // The empty line ends the pause of the process.
     this.prologue =
         """
@@ -150,14 +156,13 @@ final class SharedSandbox implements AutoCloseable {
     }
   }
 
-  /** Bubblewrap makes the folders that lead to a visible path below {@code /tmp}. */
+  /** Bubblewrap makes the folders that lead to a visible or offered path below {@code /tmp}. */
   private boolean hasOnlyMountPoints(Path entry) throws IOException {
-    List<Path> visible = Objects.requireNonNull(slot.sandbox()).visible();
     try (Stream<Path> below = Files.walk(entry)) {
       return below
           .map(folders.temporary()::relativize)
           .map(ProgramFolders.SANDBOXED.temporary()::resolve)
-          .allMatch(seen -> visible.stream().anyMatch(each -> each.startsWith(seen)));
+          .allMatch(seen -> mountPoints.stream().anyMatch(each -> each.startsWith(seen)));
     }
   }
 

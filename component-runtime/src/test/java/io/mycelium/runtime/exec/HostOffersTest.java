@@ -50,9 +50,8 @@ final class HostOffersTest {
     link("disk/up", "..");
     link("data", "disk/up/disk/./data");
     assertThat(inspect(offer("data", false)).problem()).contains("through a link", real.toString());
-    assertThat(
-            of(new HostOffer(FOLDERS, "data", real, false, List.of(DEMO)))
-                .mount(FOLDERS, "data", DEMO))
+    HostOffer named = new HostOffer(FOLDERS, "data", real, false, List.of(DEMO));
+    assertThat(named.mount(of(named).require(FOLDERS, "data", DEMO).path().real()))
         .containsExactly("--ro-bind", real.toString(), "/mycelium/folders/data");
   }
 
@@ -94,6 +93,28 @@ final class HostOffersTest {
   }
 
   @Test
+  void device_withAWrongPart_isWithheld() throws IOException {
+    Files.createDirectories(folder.resolve("fleet/lib"));
+    Files.createFile(Files.createDirectory(folder.resolve("system")).resolve("libc.so.6"));
+    Files.createDirectories(folder.resolve("drop/lib"));
+    link("linked", "drop/lib");
+    assertThat(inspect(device("/dev/zero", "drop/lib")).problem()).isEmpty();
+    assertThat(inspect(device("gone", "drop/lib")).problem()).contains("gone does not exist");
+    assertThat(inspect(device("drop", "drop/lib")).problem()).contains("drop is no character");
+    assertThat(inspect(device("/dev/zero", "fleet/lib")).problem()).contains("overlaps the fleet");
+    assertThat(inspect(device("/dev/zero", "linked")).problem()).contains("through a link");
+    assertThat(inspect(device("/dev/zero", "system")).problem()).contains("holds the C library");
+    assertThat(of(offer("drop", true), device("/dev/zero", "drop/lib")).problems().values())
+        .allMatch(problem -> problem.contains("devices.gpu lies inside the writable"));
+  }
+
+  private HostOffer device(String other, String library) {
+    var driver =
+        new HostOffer.Driver(List.of(folder.resolve(other)), List.of(folder.resolve(library)));
+    return new HostOffer(DEVICES, "gpu", Path.of("/dev/null"), false, List.of(DEMO), driver, false);
+  }
+
+  @Test
   void fileServer_thatDoesNotAnswer_blocksOneThread_andOnlyItsOwnOffer() throws IOException {
     HostOffer remote = offer("remote", true);
     HostOffer local = offer("local", false);
@@ -114,7 +135,7 @@ final class HostOffersTest {
             Duration.ofMillis(100));
 
     awaitNoProblem(offers, local);
-    assertThatThrownBy(() -> offers.mount(FOLDERS, "remote", DEMO))
+    assertThatThrownBy(() -> offers.require(FOLDERS, "remote", DEMO))
         .hasMessageContainingAll("has not answered", "folders.remote");
     assertThat(offers.problems().get(remote)).contains("has not answered");
     assertThat(blocked).hasValueLessThanOrEqualTo(1);

@@ -44,8 +44,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,11 +82,16 @@ final class ProgramFixture implements AutoCloseable {
 
   volatile boolean lost;
   final List<AttemptUsage> used = new CopyOnWriteArrayList<>();
+
+  /** The inputs of the further items of a batch. */
+  final Queue<String> items = new ConcurrentLinkedQueue<>();
+
   Consumer<String> alsoLog = _ -> {};
   private final NodeId node;
+  final Sandbox ofNode;
   final ProgramTier tier;
   private List<Dependency> images = List.of();
-  private final AtomicLong numbers = new AtomicLong();
+  final AtomicLong numbers = new AtomicLong();
 
   /** An attempt with what it has reported. */
   record Attempt(
@@ -127,7 +134,7 @@ final class ProgramFixture implements AutoCloseable {
             List.of(root, root.resolve("visible")),
             List.of(offers));
     ProcessLimits limits = new ProcessLimits(MEMORY_BYTES, MEMORY_BYTES, SOON, SOON, 48, 256);
-    Sandbox ofNode = new Sandbox(settings, root.resolve("fleet"), nodePath);
+    this.ofNode = new Sandbox(settings, root.resolve("fleet"), nodePath);
     this.tier =
         new ProgramTier(
             new ProgramTier.Settings(
@@ -291,6 +298,20 @@ final class ProgramFixture implements AutoCloseable {
           public void log(String line) {
             log.add(line);
             alsoLog.accept(line);
+          }
+
+          @Override
+          public boolean isBatched() {
+            return !items.isEmpty();
+          }
+
+          @Override
+          public Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
+            return Optional.ofNullable(items.poll())
+                .map(
+                    item ->
+                        new TaskInvocation.Next(
+                            new TaskId(task), item.getBytes(StandardCharsets.UTF_8)));
           }
 
           @Override

@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.Lane;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +23,14 @@ final class ProgramQueueTest {
               List.of()),
           Runnable::run);
 
+  private final ProgramQueue.Need need =
+      new ProgramQueue.Need(1, new DeviceLocks(Path.of("unused")).claim(List.of()));
+
   @Test
   void waitingAttempts_startByPriority() {
     List<Integer> started = new ArrayList<>();
     for (int priority : List.of(0, -1, 1, 5)) {
-      queue.add(() -> started.add(priority), 1, priority, Lane.NONE, _ -> {});
+      queue.add(() -> started.add(priority), need, priority, Lane.NONE, _ -> {});
     }
     for (int i = 0; i < 3; i++) {
       queue.release(1);
@@ -38,7 +42,7 @@ final class ProgramQueueTest {
   void submitters_takeTurns() {
     List<String> started = new ArrayList<>();
     for (String who : List.of("ada", "ada", "ada", "bob")) {
-      queue.add(() -> started.add(who), 1, 0, new Lane(who, ""), _ -> {});
+      queue.add(() -> started.add(who), need, 0, new Lane(who, ""), _ -> {});
     }
 
     queue.release(1);

@@ -2,6 +2,7 @@ package io.mycelium.runtime.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.SandboxSpec;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,7 +88,7 @@ final class SandboxMountsTest {
                 "/",
                 "grep -o volatile /proc/self/mountinfo; grep CapEff /proc/self/status; echo >/new; echo /*"))
         .isEqualTo(
-            "volatile\nCapEff:\t0000000000000000\n/bin /dev /etc /mycelium /new /opt /proc /tmp\n");
+            "volatile\nCapEff:\t0000000000000000\n/bin /dev /etc /mycelium /new /opt /proc /sys /tmp\n");
     assertThat(tree.resolve("new")).doesNotExist();
   }
 
@@ -146,6 +148,63 @@ final class SandboxMountsTest {
     var _ = node.image(tree);
     assertThat(runIn("/app", "pwd")).isEqualTo("/tmp\n");
     assertThat(runIn("/bin", "pwd")).isEqualTo("/bin\n");
+  }
+
+  @Test
+  void image_thatIsReadOnly_namesTheCause_alsoBeforeAnyImageIsLoaded() throws IOException {
+    Path tools = Path.of(onlyBubblewrap("case $* in *--overlay*) exit 1; esac"));
+    Path unshare = tools.resolve("unshare");
+    Files.writeString(unshare, "#!/bin/sh\necho 'unshare: not permitted' >&2; exit 1");
+    assertThat(unshare.toFile().setExecutable(true)).isTrue();
+    open(tools + ":" + PATH);
+    assertThat(overlayRemedy()).contains("(unshare: not permitted)", "mycelium restart");
+    var _ = node.image(tree);
+    assertThat(runIn("/", "echo >/new"))
+        .contains("read-only on this node", "unshare: not permitted");
+  }
+
+  @Test
+  void writableImages_areReported_andTheTestLeavesNothing() {
+    open(PATH);
+    assertThat(overlayRemedy()).isEmpty();
+    assertThat(folder.resolve("fleet/test")).doesNotExist();
+  }
+
+  private String overlayRemedy() {
+    WritableImages images = new WritableImages(node.ofNode, folder.resolve("fleet/test"));
+    assertThat(images.remedy()).as("without a sandbox").isEmpty();
+    assertThat(node.ofNode.remedy()).isEmpty();
+    return await()
+        .atMost(ProgramFixture.SOON)
+        .until(images::remedy, Optional::isPresent)
+        .orElseThrow();
+  }
+
+  @Test
+  void image_seesTheProcessorsInSys_andNothingElse() throws IOException {
+    open(PATH);
+    var _ = node.image(tree);
+    assertThat(
+            runIn("/", "grep . /sys/devices/system/cpu/possible; echo /sys/*/*/*; ! mkdir /sys/x"))
+        .isEqualTo(
+            Files.readString(Path.of("/sys/devices/system/cpu/possible"))
+                + "/sys/devices/system/cpu\n");
+  }
+
+  @Test
+  void gnuTar_asRoot_unpacksTheFilesOfAnotherUser() throws Exception {
+    Files.copy(program("tar"), tree.resolve("bin/gnutar"));
+    execute(
+        "sh",
+        "-ec",
+        "cd \"$0\"; ldd bin/gnutar | grep -o '/[^ ]*' | xargs cp -L --parents -t .;"
+            + " echo text >note; tar -cf a.tar --owner=1000 --numeric-owner note",
+        tree.toString());
+    open(PATH);
+    var _ = node.image(tree);
+    assertThat(runIn("/tmp", "gnutar -xf /a.tar && grep . note")).isEqualTo("text\n");
+    node.env.put("TAR_OPTIONS", "");
+    assertThat(runIn("/tmp", "gnutar -xf /a.tar")).contains("only one user", "previous errors");
   }
 
   @Test

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.distribution.bundle.OperationSpec;
+import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.runtime.supervisor.WatcherReport.Phase;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 
@@ -23,21 +26,39 @@ abstract class SupervisedPrograms {
 
   static final OperationSpec SCRATCH = new OperationSpec(null, 0, true, List.of("*"));
 
+  /** Asks for the exclusive device that each node offers. */
+  static final SandboxSpec GPU = new SandboxSpec("", Map.of(), List.of(), List.of("gpu"), null);
+
   final Path root;
   final ProgramFixture node;
 
   SupervisedPrograms(Path root) {
     this.root = root;
-    this.node = new ProgramFixture(root, ProgramSettings.Mode.REQUIRED);
+    this.node = nodeIn(root);
+  }
+
+  private static ProgramFixture nodeIn(Path root) {
+    HostOffer gpu =
+        new HostOffer(
+            HostOffer.Kind.DEVICES,
+            "gpu",
+            Path.of("/dev/zero"),
+            false,
+            List.of(ProgramFixture.DEMO),
+            HostOffer.Driver.NONE,
+            true);
+    return new ProgramFixture(
+        root, ProgramSettings.Mode.REQUIRED, System.getenv("PATH"), Confinement.none(""), gpu);
   }
 
   /** The JVM that starts a script, and runs until its standard input ends. */
   static final class FirstJvm {
     public static void main(String[] arguments) throws IOException {
       Path root = Path.of(arguments[0]);
-      try (ProgramFixture first = new ProgramFixture(root, ProgramSettings.Mode.REQUIRED);
+      try (ProgramFixture first = nodeIn(root);
           PrintStream log = new PrintStream(root.resolve("log").toFile(), UTF_8)) {
         first.spec = Boolean.parseBoolean(arguments[4]) ? SCRATCH : OperationSpec.NONE;
+        first.sandbox = Boolean.parseBoolean(arguments[5]) ? GPU : SandboxSpec.NONE;
         first.secrets.put("key", "s3cret");
         first.alsoLog = line -> log.writeBytes((line + "\n").getBytes(UTF_8));
         first.supervise(Duration.parse(arguments[2]), Duration.parse(arguments[3]));
@@ -62,23 +83,31 @@ abstract class SupervisedPrograms {
     return SupervisedFolder.allIn(root.resolve("fleet")).getFirst();
   }
 
+  Process startJvm(String script, Duration continuation, Duration pause) throws IOException {
+    return new ProcessBuilder(
+            Sandbox.JAVA_HOME.resolve("bin/java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            FirstJvm.class.getName(),
+            root.toString(),
+            script,
+            continuation.toString(),
+            pause.toString(),
+            Boolean.toString(node.spec.equals(SCRATCH)),
+            Boolean.toString(node.sandbox.equals(GPU)))
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+
+  void awaitItsLog() {
+    soon(() -> root.resolve("log").toFile().length() > 0);
+  }
+
   SupervisedFolder orphan(String script, Duration continuation, Duration pause) throws IOException {
-    Process jvm =
-        new ProcessBuilder(
-                Sandbox.JAVA_HOME.resolve("bin/java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                FirstJvm.class.getName(),
-                root.toString(),
-                script,
-                continuation.toString(),
-                pause.toString(),
-                Boolean.toString(node.spec.equals(SCRATCH)))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+    Process jvm = startJvm(script, continuation, pause);
     try {
-      soon(() -> root.resolve("log").toFile().length() > 0);
+      awaitItsLog();
     } finally {
       jvm.destroyForcibly().onExit().join();
     }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /** The folders and devices that a machine offers to programs. Only its own file can name them. */
 public final class HostOfferSettings {
   private static final String FORM =
-      "write it like { path = \"/srv/data\", components = [NAME] }, for a folder also with writable = true";
+      "write it like { path = \"/srv/data\", components = [NAME] }, for a folder also with writable = true, and for a device with other-paths = [...], libraries = [...] or exclusive = true";
 
   private HostOfferSettings() {}
 
@@ -39,7 +39,9 @@ public final class HostOfferSettings {
   private static HostOffer offer(HostOffer.Kind kind, String name, Config offer) {
     for (String key : offer.root().keySet()) {
       if (!key.matches(
-          kind == HostOffer.Kind.FOLDERS ? "path|components|writable" : "path|components")) {
+          kind == HostOffer.Kind.FOLDERS
+              ? "path|components|writable"
+              : "path|components|other-paths|libraries|exclusive")) {
         throw new IllegalArgumentException("'%s' is unknown".formatted(key));
       }
     }
@@ -48,7 +50,15 @@ public final class HostOfferSettings {
         name,
         Path.of(offer.getString("path")),
         offer.hasPath("writable") && offer.getBoolean("writable"),
-        offer.getStringList("components").stream().map(ComponentId::new).toList());
+        offer.getStringList("components").stream().map(ComponentId::new).toList(),
+        new HostOffer.Driver(paths(offer, "other-paths"), paths(offer, "libraries")),
+        offer.hasPath("exclusive") && offer.getBoolean("exclusive"));
+  }
+
+  private static List<Path> paths(Config offer, String key) {
+    return offer.hasPath(key)
+        ? offer.getStringList(key).stream().map(Path::of).toList()
+        : List.of();
   }
 
   /** Resolved settings that pass between machines, without the offers for any node. */

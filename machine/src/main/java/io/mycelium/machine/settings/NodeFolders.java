@@ -124,6 +124,11 @@ public record NodeFolders(Path root) {
     return root.resolve("sandbox-remedy");
   }
 
+  /** Exists while the node tests whether images can be writable. */
+  public Path overlayTest() {
+    return root.resolve("overlay-test");
+  }
+
   /** Exists while a worker runs residents without a link. */
   public Path offlineMark() {
     return offline().resolve("active");

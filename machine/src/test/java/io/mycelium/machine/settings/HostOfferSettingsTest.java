@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.mycelium.api.ComponentId;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.runtime.exec.HostOffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +31,32 @@ final class HostOfferSettingsTest {
     assertThat(HostOfferSettings.from(MemberSettings.forNode("n", OperatorFile.read(own))))
         .extracting(HostOffer::name)
         .containsExactly("own");
+  }
+
+  private static List<HostOffer> gpu(String fields) {
+    return HostOfferSettings.from(
+        ConfigFactory.parseString(
+                "mycelium.programs.devices.gpu { path = /dev/a, components = [a], " + fields + " }")
+            .withFallback(ConfigFactory.load()));
+  }
+
+  @Test
+  void device_mayHaveOtherPathsAndLibraries_andBeExclusive() {
+    var driver = new HostOffer.Driver(List.of(Path.of("/dev/b")), List.of(Path.of("/opt/l")));
+    assertThat(gpu("other-paths = [/dev/b], libraries = [/opt/l/], exclusive = true"))
+        .containsExactly(
+            new HostOffer(
+                HostOffer.Kind.DEVICES,
+                "gpu",
+                Path.of("/dev/a"),
+                false,
+                List.of(new ComponentId("a")),
+                driver,
+                true));
+    assertThatThrownBy(() -> gpu("other-paths = [b]"))
+        .hasMessageContainingAll("devices.gpu", "'b' is no absolute");
+    assertThatThrownBy(() -> gpu("libraries = [\"/a:/b\"]"))
+        .hasMessageContaining("/a:/b may not have ':'");
   }
 
   @ParameterizedTest
@@ -58,6 +86,7 @@ final class HostOfferSettingsTest {
       value = {
         "a { path = srv, components = [a] } | absolute path",
         "a { path = /srv } | components",
+        "a { path = /srv, components = [a], exclusive = true } | is unknown",
         "a = /srv | write it like",
         "a { path = /srv, components = [a], writeable = true } | is unknown",
         "a { path = /srv, components = [a], writable = true }, b { path = /srv/b, components = [a] } | inside the writable"

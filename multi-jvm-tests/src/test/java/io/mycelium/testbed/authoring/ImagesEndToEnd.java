@@ -158,6 +158,29 @@ mycelium run debian serve --on worker-1 --id root --timeout 120 ||
   }
 
   @Test
+  void exclusiveDevice_isAtItsOwnPathsInAnImage_forOneTaskAtATime() throws Exception {
+    publish(
+        "trainer",
+        """
+        image: oci:../layout:base
+        devices: [gpu]
+        operations:
+          hold: {command: [sleep, 604]}
+          main: {command: [sh, -ec, 'cd $LD_LIBRARY_PATH; test -c ../gpu0 -a -c ../gpuctl; ls']}""");
+    assertThat(
+            done(
+                """
+                mycelium task submit --component trainer --operation hold --id holder
+                await 'own ^sleep.604$'
+                mycelium task submit --component trainer --operation main --id second
+                await 'mycelium describe task second | grep "another attempt has the device"'
+                mycelium task cancel holder
+                mycelium run trainer main --requires writable-images --timeout 120
+                """))
+        .contains("version");
+  }
+
+  @Test
   void unpacking_thatIsKilled_isRepeated_andAResidentStartsOffline() throws Exception {
     publish(
         "edge",

@@ -24,6 +24,7 @@ import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.exec.ProgramTier;
 import io.mycelium.runtime.exec.Sandbox;
+import io.mycelium.runtime.exec.WritableImages;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.layer.ExitWitness;
 import io.mycelium.runtime.leak.FullHeap;
@@ -60,6 +61,7 @@ final class RuntimeWiring implements AutoCloseable {
   private final Programs programs;
   private final Confinement confinement;
   private final Sandbox sandbox;
+  private final WritableImages writableImages;
   private final ProgramTier programTier;
   private final Tiers tiers;
   private volatile Supplier<List<Capability>> ofSlots = List::of;
@@ -90,6 +92,7 @@ final class RuntimeWiring implements AutoCloseable {
             System::nanoTime);
     this.sandbox =
         new Sandbox(settings.programs(), folders.fleet(), System.getenv().getOrDefault("PATH", ""));
+    this.writableImages = new WritableImages(sandbox, folders.overlayTest());
     settings.programs().offers().stream()
         .flatMap(offer -> offer.visibilityWarning(settings.programs().visiblePaths()).stream())
         .forEach(LOG::warn);
@@ -203,6 +206,9 @@ final class RuntimeWiring implements AutoCloseable {
   List<Capability> capabilities() {
     List<Capability> all = new ArrayList<>(ofSlots.get());
     all.add(new Capability(Sandbox.CAPABILITY, sandboxRemedy()));
+    writableImages
+        .remedy()
+        .ifPresent(remedy -> all.add(new Capability(Sandbox.WRITABLE_IMAGES, remedy)));
     all.add(
         new Capability(
             Confinement.CAPABILITY, confinement.hasLimits() ? "" : confinement.describe()));
