@@ -107,6 +107,19 @@ final class TaskReproduceTest {
   }
 
   @Test
+  void task_cancelledBetweenAttempts_hasTheReleaseOfItsLastOne() throws Exception {
+    publish("", "command: [a=b.sh]", "echo again");
+    facts.remove("release");
+    facts.putAll(Map.of("component", "app", "version", "0.1.0", "state", "submitted"));
+    Files.createDirectory(dir);
+    assertRefused("wait for its end");
+
+    facts.put("state", "cancelled");
+    assertThat(reproduce().said()).contains("Fetched app@0.1.0");
+    assertThat(run(dir, 0)).endsWith("again\n");
+  }
+
+  @Test
   void refusals_sayWhy_andLeaveTheFolderAsItWas() throws Exception {
     publish("", "command: [a=b.sh, $MYCELIUM_INPUT_WORD]", "");
     Path own = Files.writeString(Files.createDirectory(dir).resolve("run.sh"), "mine");

@@ -122,7 +122,7 @@ public final class TaskReproduceCommand extends FleetCommand {
     if (gone.isPresent()) {
       throw refusal(task, "it %s, so its input is gone".formatted(gone.get()));
     }
-    String[] ran = ResultVersions.release(task).split("@", 2);
+    String[] ran = lastRelease(task).split("@", 2);
     if (ran.length < 2) {
       throw refusal(
           task,
@@ -150,6 +150,16 @@ public final class TaskReproduceCommand extends FleetCommand {
       throw refusal(task, "its release is encrypted for the nodes; use 'mycelium task rerun'");
     }
     return release.bundleFor(Platform.HERE).orElse(release);
+  }
+
+  /** A task that has ended between two attempts, or in a pause, has it only in its provenance. */
+  private static String lastRelease(Task task) {
+    String ran = ResultVersions.release(task);
+    String version =
+        Objects.requireNonNullElse(task.facts(TaskStatusFacts.Provenance.class).version(), "");
+    return ran.isEmpty() && task.hasEnded() && !version.isEmpty()
+        ? task.facts(TaskStatusFacts.Origin.class).component() + "@" + version
+        : ran;
   }
 
   private Optional<Release> release(ComponentId component, Version version) {
