@@ -7,6 +7,7 @@ import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,10 @@ final class Activation {
           "LANG", "C.UTF-8");
 
   private static final Set<String> OF_THE_SHELL = Set.of("PWD", "OLDPWD", "SHLVL", "_");
+
+  /** Extending one that is unset leaves an empty entry, which stands for the working folder. */
+  private static final Set<String> SEARCH_PATHS =
+      Set.of("LD_LIBRARY_PATH", "LIBRARY_PATH", "CPATH", "PYTHONPATH", "CLASSPATH");
 
   /** As under conda, the status of a script's last command does not count. */
   private static final String RUN =
@@ -80,9 +85,26 @@ final class Activation {
     }
   }
 
-  /** The {@code env} of a program with these variables. Its own win, apart from the PATH. */
-  static Map<String, String> appliedTo(Map<String, String> own, Map<String, String> activated) {
+  /**
+   * The {@code env} of a program with these variables. Its own win, apart from the PATH.
+   *
+   * @param image the {@code ENV} of its image, which the scripts have not seen
+   */
+  static Map<String, String> appliedTo(
+      Map<String, String> own, Map<String, String> activated, Map<String, String> image) {
     Map<String, String> all = new TreeMap<>(activated);
+    List<String> replacing =
+        all.entrySet().stream()
+            .filter(each -> !own.containsKey(each.getKey()))
+            .filter(
+                each -> !each.getValue().equals(image.getOrDefault(each.getKey(), each.getValue())))
+            .map(each -> each.getKey() + "=" + each.getValue())
+            .toList();
+    if (!replacing.isEmpty()) {
+      throw new RefusedException(
+          "the activation would replace variables of the image's ENV with %s: set each in 'env' of component.yaml, to one of the two values or to both joined"
+              .formatted(replacing));
+    }
     all.putAll(own);
     String path = activated.get("PATH");
     if (path != null) {
@@ -120,7 +142,9 @@ final class Activation {
     for (String each : ended.output().split("\0", -1)) {
       String[] pair = each.split("=", 2);
       if (pair.length == 2 && !OF_THE_SHELL.contains(pair[0])) {
-        put(after, pair[0], pair[1], notes);
+        String value =
+            SEARCH_PATHS.contains(pair[0]) ? pair[1].replaceAll("^:+|:+$|:+(?=:)", "") : pair[1];
+        put(after, pair[0], value, notes);
       }
     }
     return after;

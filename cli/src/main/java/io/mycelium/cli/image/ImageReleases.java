@@ -24,6 +24,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -105,16 +106,19 @@ public record ImageReleases(
                       .map(old -> "; before, it was sha256:" + old.shortForm())
                       .orElse("")));
       images.add(new Dependency(name, VersionRange.exactly(image.version())));
-      activated = withVariablesOf(image, activated);
+      activated = withVariablesOf(image, activated, sources);
     }
     return new PreparedBundle(
         activated.withDependencies(images), program.files(), program.counted());
   }
 
   /** The release of an environment keeps the variables of its activation as its {@code env}. */
-  private static Declaration withVariablesOf(Declaration image, Declaration program) {
+  private static Declaration withVariablesOf(
+      Declaration image, Declaration program, List<ImageSource> sources) {
+    Map<String, String> inherited = new HashMap<>();
+    sources.forEach(source -> inherited.putAll(source.env()));
     try {
-      return program.withEnv(Activation.appliedTo(env(program), env(image)));
+      return program.withEnv(Activation.appliedTo(env(program), env(image), inherited));
     } catch (VerificationException e) {
       throw new RefusedException(
           "'env' and the activation do not fit together: %s; shorten 'env', or remove '%s'"

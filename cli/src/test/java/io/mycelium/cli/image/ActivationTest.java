@@ -38,11 +38,35 @@ final class ActivationTest {
 
     assertThat(found).containsOnlyKeys("A", "B", "C", "PATH", "STATE");
     assertThat(String.join("\n", notes)).contains("hello", "MYCELIUM_TASK");
-    assertThat(Activation.appliedTo(Map.of("A", "own", "PATH", "/opt/env/bin:bin"), found))
+    assertThat(
+            Activation.appliedTo(Map.of("A", "own", "PATH", "/opt/env/bin:bin"), found, Map.of()))
         .contains(
             entry("A", "own"),
             entry("C", "it's $(a)\nw"),
             entry("PATH", "/opt/env/x:/opt/env/bin:bin"));
+  }
+
+  @Test
+  void searchPath_thatAScriptExtends_hasNoEmptyEntry() throws IOException {
+    write(
+        "etc/conda/activate.d/a.sh",
+        "export LD_LIBRARY_PATH=/a:$LD_LIBRARY_PATH PYTHONPATH=$PYTHONPATH:/b::/c MANPATH=/d:$MANPATH");
+
+    assertThat(activate(Platform.HERE))
+        .containsOnly(
+            entry("LD_LIBRARY_PATH", "/a"), entry("PYTHONPATH", "/b:/c"), entry("MANPATH", "/d:"));
+  }
+
+  @Test
+  void variable_thatTheImageSetsToo_isRefused_untilEnvHasIt() {
+    Map<String, String> found = Map.of("LD_LIBRARY_PATH", "/opt/env/lib", "A", "1", "B", "2");
+    Map<String, String> image = Map.of("LD_LIBRARY_PATH", "/cuda", "A", "1", "C", "3");
+
+    assertThatThrownBy(() -> Activation.appliedTo(Map.of(), found, image))
+        .hasMessageContainingAll("LD_LIBRARY_PATH=/opt/env/lib", "'env'")
+        .hasMessageNotContaining("A=1");
+    assertThat(Activation.appliedTo(Map.of("LD_LIBRARY_PATH", "/opt/env/lib:/cuda"), found, image))
+        .containsEntry("LD_LIBRARY_PATH", "/opt/env/lib:/cuda");
   }
 
   @Test
