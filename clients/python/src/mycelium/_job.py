@@ -16,6 +16,7 @@ from ._logs import log_end
 from ._outputs import Outputs
 from ._progress import Listener, Meter
 from ._task import ENDED, Task
+from ._usage import Reading
 
 _MAX_RESULTS = 200
 
@@ -130,12 +131,14 @@ class Job:
         The first call reads every item, which can take minutes in a large job.
         """
         meter = Meter(self._listener, f"job {self.id}")
+        reading = Reading(f"job {self.id}")
         while True:
             facts = self._api.get(route("jobs", self.id, "usage"))["facts"]
             read, unread = facts["items"], facts["unread"]
             meter.report(read, read + unread, "reading usage", is_last=not unread)
             if not unread:
                 return dict(facts)
+            reading.goes_on(read)
 
     def cancel(self) -> bool:
         """Stops the open tasks, and starts no others. False if the job had ended before."""

@@ -16,6 +16,7 @@ from ._outputs import Outputs
 from ._progress import Listener, Meter
 from ._steps import StepItem, step_items, step_names
 from ._text import printable
+from ._usage import Reading
 
 ENDED = ("succeeded", "failed", "cancelled")
 
@@ -106,10 +107,12 @@ class Task:
 
     def step_usage(self) -> dict[str, dict[str, Any]]:
         """The steps of a pipeline by name, each with the figures of `Job.usage`."""
+        reading = Reading(f"task {self.id}")
         while True:
             steps = self._api.get(route("tasks", self.id, "usage"))["items"]
             if not any(step["facts"]["unread"] for step in steps):
                 return {step["name"]: step["facts"] for step in steps}
+            reading.goes_on(sum(step["facts"]["items"] for step in steps))
 
     def items(
         self, steps: str | Iterable[str] = (), *, state: str | None = None
