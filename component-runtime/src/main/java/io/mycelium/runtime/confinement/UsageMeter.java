@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the usage of one program, by its control group or else by samples. Memory is what the
- * program's limit counts, so without the cached pages of files. Not thread-safe.
+ * program's limit counts, so without the cached pages of files; but a group's peak includes those
+ * that no sample saw. Not thread-safe.
  */
 public final class UsageMeter {
   /** Samples of large programs take at most this fraction of the time. */
@@ -25,6 +26,7 @@ public final class UsageMeter {
   private final long begunNanos;
   private long sampleAtNanos;
   private @Nullable Long processorMs;
+  private @Nullable Long endedNanos;
   private long memoryBytes;
   private long cachedBytes;
 
@@ -65,13 +67,23 @@ public final class UsageMeter {
     memoryBytes = Math.max(memoryBytes, bytes);
   }
 
+  /** Ends the duration at this reading of the clock, unless it has ended. */
+  public void endAt(long atNanos) {
+    if (endedNanos == null) {
+      endedNanos = atNanos;
+    }
+  }
+
   /**
    * The usage so far; to be read before the group is closed.
    *
    * @param adoptedRan how long the program has run in all, if an earlier JVM has started it
    */
   public AttemptUsage usage(Optional<Duration> adoptedRan) {
-    Duration ran = adoptedRan.orElseGet(() -> Duration.ofNanos(nanos.getAsLong() - begunNanos));
+    long now = nanos.getAsLong();
+    long ranNanos =
+        adoptedRan.map(Duration::toNanos).orElse(now - begunNanos)
+            - (endedNanos == null ? 0 : now - endedNanos);
     Confinement.Counts counts = group.counts();
     boolean adopted = adoptedRan.isPresent();
     Long peak = counts.peakBytes();
@@ -84,7 +96,7 @@ public final class UsageMeter {
     // The peak of an adopted program may lie before the first sample.
     Long sampledPeak = adopted ? null : Long.valueOf(memoryBytes);
     return new AttemptUsage(
-        Math.ceilDiv(ran.toNanos(), 1_000_000),
+        Math.ceilDiv(Math.max(0, ranNanos), 1_000_000),
         counts.processorMs() == null ? processorMs : counts.processorMs(),
         peakCounts ? peak : sampledPeak,
         counts.processorMs() == null,

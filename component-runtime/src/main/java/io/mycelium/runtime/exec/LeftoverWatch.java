@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,16 +20,27 @@ final class LeftoverWatch {
   private final Supplier<Leftovers> look;
   private final Duration period;
   private final TaskInvocation.Listener listener;
+  private final LongConsumer workEnded;
   private @Nullable Leftovers last;
   private long lastNanos;
+  private long workedNanos;
   private @Nullable Leftovers quiet;
   private long quietNanos;
   private boolean announced;
 
-  LeftoverWatch(Supplier<Leftovers> look, Duration grace, TaskInvocation.Listener listener) {
+  /**
+   * Once all are idle, {@code workEnded} gets the time of the last look that saw work, or else of
+   * the first.
+   */
+  LeftoverWatch(
+      Supplier<Leftovers> look,
+      Duration grace,
+      TaskInvocation.Listener listener,
+      LongConsumer workEnded) {
     this.look = look;
     this.period = Collections.max(List.of(grace, MIN_PERIOD));
     this.listener = listener;
+    this.workEnded = workEnded;
   }
 
   /**
@@ -44,6 +56,9 @@ final class LeftoverWatch {
     Leftovers now = look.get();
     last = now;
     lastNanos = nowNanos;
+    if (before == null || now.advancedSince(before, period)) {
+      workedNanos = nowNanos;
+    }
     if (before == null) {
       if (!now.all().isEmpty()) {
         // A waiting command shows the progress, but not the log.
@@ -60,8 +75,13 @@ final class LeftoverWatch {
     }
     if (now.workedSince(before, period)) {
       announce(now);
-      return onlyLoopsRemain(before, now, nowNanos);
+      boolean onlyLoops = onlyLoopsRemain(before, now, nowNanos);
+      if (onlyLoops) {
+        workEnded.accept(workedNanos);
+      }
+      return onlyLoops;
     }
+    workEnded.accept(workedNanos);
     Optional<String> unfinished = now.unfinished();
     if (unfinished.isPresent()) {
       throw new AttemptException(

@@ -43,6 +43,14 @@ record Leftovers(Map<Long, Leftover> all, long writtenBytes) {
                 .anyMatch(now -> worked(earlier.all.getOrDefault(now.pid(), now), now, time)));
   }
 
+  /** Whether more has happened since an earlier look than that scripts have slept. */
+  boolean advancedSince(Leftovers earlier, Duration time) {
+    long usedMs = cpuMs(List.copyOf(all.values())) - cpuMs(List.copyOf(earlier.all.values()));
+    return writtenBytes != earlier.writtenBytes
+        || !families().keySet().equals(earlier.families().keySet())
+        || Math.abs(usedMs) > time.toMillis() / IDLE_SHARE;
+  }
+
   /** A script that waits for its {@code sleep} will go on. */
   private static boolean worked(Leftover before, Leftover now, Duration time) {
     return now.runs()

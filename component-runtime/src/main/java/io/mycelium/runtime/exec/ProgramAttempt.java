@@ -239,9 +239,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
                       child.leftovers(seen),
                       stdout.sizeBytes() + AttemptLimits.usedBytes(resultFolders(folders))),
               slot.node().programs().stopGrace(),
-              invocation.listener());
+              invocation.listener(),
+              meter::endAt);
       onlyHelpers = awaitExit(child, output, measured, leftovers, meter);
       mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
+      meter.endAt(nanos.getAsLong());
       child.awaitOthers(invocation, () -> killAtNanos != null);
     } finally {
       Optional<SupervisedFolder> adopted = supervised().filter(_ -> resumes);

@@ -84,6 +84,16 @@ final class UsageMeterTest {
   }
 
   @Test
+  void duration_endsWithTheWork_alsoOfAnAdoptedProgram() {
+    UsageMeter meter = meterAfter5Ms();
+    meter.endAt(2_000_000);
+    meter.endAt(4_000_000);
+
+    assertThat(meter.usage(Optional.empty()).durationMs()).isEqualTo(2);
+    assertThat(meter.usage(Optional.of(Duration.ofSeconds(1))).durationMs()).isEqualTo(997);
+  }
+
+  @Test
   void usage_ofAnAdoptedProgram_hasItsWholeDuration_andNoPeak() throws IOException {
     count(100 * MIB, 0);
     UsageMeter meter = meterAfter5Ms();

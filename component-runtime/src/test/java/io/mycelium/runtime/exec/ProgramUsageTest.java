@@ -6,6 +6,7 @@ import io.mycelium.runtime.AttemptUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +44,22 @@ final class ProgramUsageTest {
     assertThat(usage.peakMemoryBytes()).isBetween(1L, 16L << 20);
     assertThat(usage.processorSampled()).isTrue();
     assertThat(usage.memorySampled()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void duration_leavesOutTheWaitForAnIdleHelper(Way way) throws IOException {
+    AttemptUsage usage =
+        usage(way, "(while :; do sleep 0.2; done) >/dev/null 2>&1 & sleep 1; echo done", "done");
+
+    assertThat(usage.durationMs()).isBetween(1_000L, 2_900L);
+  }
+
+  @Test
+  void duration_includesWorkThatOutlastsTheProgram() throws IOException {
+    String script = "echo done >$TMPDIR/f; tail -F $TMPDIR/f & (sleep 2; echo late) &";
+
+    assertThat(usage(Way.SANDBOXED, script, "late").durationMs()).isGreaterThanOrEqualTo(2_000);
   }
 
   @ParameterizedTest
