@@ -36,8 +36,10 @@ final class ProgramUsageTest {
   @ParameterizedTest
   @EnumSource
   void processorTime_includesChildrenThatHaveExited(Way way) throws IOException {
-    AttemptUsage usage =
-        usage(way, "(ulimit -t 1; while :; do :; done); sleep 3; echo done", "done");
+    // The child reads its own ticks, since 'ulimit -t' is inexact on a busy machine.
+    String second =
+        "(while read -r x x x x x x x x x x x x x u s x </proc/self/stat; [ $((u + s)) -lt 100 ]; do :; done)";
+    AttemptUsage usage = usage(way, second + "; sleep 3; echo done", "done");
 
     assertThat(usage.processorMs()).isBetween(900L, 1_400L);
     assertThat(usage.durationMs()).isGreaterThanOrEqualTo(3_900);
