@@ -9,6 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pool of journal sessions. A session that failed is discarded, and so are those that only a
@@ -20,8 +21,12 @@ public final class JournalSessions implements AutoCloseable {
   private static final int RECHECK_MS = 50;
   private static final int TURN_LIMIT_SECONDS = 10;
 
+  /** Short, since a write must not be stored long after its deadline. */
+  private static final int TAKEOVER_LIMIT_SECONDS = 1;
+
   private final SqlDialect dialect;
   private final LongSupplier nanos;
+  private final @Nullable JournalSessions readers;
   private final Semaphore free;
   private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
 
@@ -43,9 +48,20 @@ public final class JournalSessions implements AutoCloseable {
 
   /** A pool that connects on first use. */
   public JournalSessions(SqlDialect dialect, LongSupplier nanos) {
+    this(dialect, nanos, null);
+  }
+
+  private JournalSessions(
+      SqlDialect dialect, LongSupplier nanos, @Nullable JournalSessions readers) {
+    this.readers = readers;
     this.dialect = dialect;
     this.nanos = nanos;
     this.free = new Semaphore(dialect.maxSessions(), true);
+  }
+
+  /** A pool for one writer, which takes a session of this pool if the server is full. */
+  JournalSessions forWriter() {
+    return new JournalSessions(dialect, nanos, this);
   }
 
   SqlDialect dialect() {
@@ -138,8 +154,19 @@ public final class JournalSessions implements AutoCloseable {
     try {
       return connect();
     } catch (SQLTransientConnectionException full) {
-      return awaitOwn().orElseThrow(() -> full);
+      return (readers == null ? awaitOwn(TURN_LIMIT_SECONDS) : takeFrom(readers))
+          .orElseThrow(() -> full);
     }
+  }
+
+  /** The session stays open, because another client could take the place of a closed one. */
+  private Optional<JournalSession> takeFrom(JournalSessions other) throws SQLException {
+    Optional<JournalSession> taken = other.awaitOwn(TAKEOVER_LIMIT_SECONDS);
+    if (taken.isPresent()) {
+      other.open.decrementAndGet();
+      open.incrementAndGet();
+    }
+    return taken;
   }
 
   private JournalSession connect() throws SQLException {
@@ -152,9 +179,9 @@ public final class JournalSessions implements AutoCloseable {
     }
   }
 
-  private Optional<JournalSession> awaitOwn() throws SQLException {
+  private Optional<JournalSession> awaitOwn(int seconds) throws SQLException {
     try {
-      for (int ms = 0; ms < TURN_LIMIT_SECONDS * 1_000 && open.get() > 0; ms += RECHECK_MS) {
+      for (int ms = 0; ms < seconds * 1_000 && open.get() > 0; ms += RECHECK_MS) {
         Idle next = idle.poll();
         JournalSession session =
             next != null ? next.session() : returned.poll(RECHECK_MS, TimeUnit.MILLISECONDS);

@@ -39,9 +39,9 @@ final class JournalWriter implements AutoCloseable {
     }
   }
 
-  JournalWriter(JournalSettings settings, SqlDialect dialect) {
+  JournalWriter(JournalSettings settings, JournalSessions readers) {
     this.settings = settings;
-    this.sessions = new JournalSessions(dialect, System::nanoTime);
+    this.sessions = readers.forWriter();
     this.waiting = new ArrayBlockingQueue<>(settings.maxWaiting());
     this.thread =
         Thread.ofPlatform().daemon().name("mycelium-journal-write").start(this::writeUntilClosed);

@@ -32,7 +32,7 @@ public abstract class SqlStore implements JournalStore, EventStore, SnapshotStor
   protected SqlStore(
       JournalSettings settings, JournalSessions sessions, JournalSessions administrator) {
     this.reader = new SqlReader(sessions);
-    this.writer = new JournalWriter(settings, sessions.dialect());
+    this.writer = new JournalWriter(settings, sessions);
     this.sessions = sessions;
     this.administrator = administrator;
   }

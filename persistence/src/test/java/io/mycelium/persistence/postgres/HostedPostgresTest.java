@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.actors.event.Openness;
+import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.RollbackGuard;
+import io.mycelium.persistence.StoreContract;
 import io.mycelium.persistence.sql.JournalSessions;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +121,20 @@ final class HostedPostgresTest {
       assertThat(call(pool)).isPositive();
     } finally {
       TimeZone.setDefault(own);
+    }
+  }
+
+  @Test
+  void write_whenReadsHaveFilledTheServer_getsTheirConnection() {
+    awaitConnections(0);
+    var _ = SERVER.admin("ALTER ROLE fleet CONNECTION LIMIT 1");
+    try (JournalStore store = PostgresServer.open(ADDRESS)) {
+      long last = store.reader().lastIndex();
+
+      store.events().append(StoreContract.events("full", 1, 1, "first"), Openness.OPENED).join();
+
+      var _ = SERVER.admin("ALTER ROLE fleet CONNECTION LIMIT 2");
+      assertThat(store.reader().lastIndex()).isEqualTo(last + 1);
     }
   }
 }
