@@ -53,7 +53,10 @@ final class DeviceLocks {
   }
 
   private Path fileOf(HostOffer offer) {
-    return folder.resolve(Digest.of(offer.path().toString().getBytes(UTF_8)).hex());
+    HostPath found = HostPath.of(offer.path());
+    // The attempt of a missing device fails later, with the remedy.
+    Path device = found.file() == null ? offer.path() : found.real();
+    return folder.resolve(Digest.of(device.toString().getBytes(UTF_8)).hex());
   }
 
   /** The exclusive devices of one attempt, which gets all of them or none. */
@@ -72,8 +75,9 @@ final class DeviceLocks {
     /** Takes the devices; otherwise says why it can't now. */
     synchronized Optional<String> take() {
       for (HostOffer offer : offers) {
+        Path file = fileOf(offer);
         try {
-          if (!open.containsKey(fileOf(offer)) && !lock(fileOf(offer))) {
+          if (!open.containsKey(file) && !lock(file)) {
             close();
             return Optional.of(
                 "another attempt has the device '%s' (%s.exclusive)"

@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
@@ -98,5 +99,28 @@ final class ExclusiveDeviceTest extends SupervisedPrograms {
     assertThat(attempt.progress().getFirst()).contains("can't be locked", obstacle.toString());
     Files.delete(obstacle);
     assertThat(attempt.text()).isEqualTo("next\n");
+  }
+
+  @Test
+  void offers_ofOneDevice_excludeEachOther_alsoThroughALink() throws IOException {
+    Path device = Path.of("/dev/null");
+    DeviceLocks locks = new DeviceLocks(root.resolve("locks"));
+    HostOffer direct = exclusive("direct", device);
+    HostOffer linked = exclusive("linked", Files.createSymbolicLink(root.resolve("link"), device));
+    DeviceLocks.Claim first = locks.claim(List.of(direct));
+    DeviceLocks.Claim both = locks.claim(List.of(linked, direct));
+
+    assertThat(first.take()).isEmpty();
+    assertThat(locks.claim(List.of(linked)).take().orElse("")).contains("has the device 'linked'");
+
+    first.release();
+    await().until(() -> both.take().isEmpty());
+    both.release();
+  }
+
+  private static HostOffer exclusive(String name, Path path) {
+    List<ComponentId> users = List.of(new ComponentId("user"));
+    return new HostOffer(
+        HostOffer.Kind.DEVICES, name, path, false, users, HostOffer.Driver.NONE, true);
   }
 }
