@@ -8,6 +8,7 @@ import io.mycelium.distribution.delta.PieceList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** The list of a bundle's pieces, in a file beside it, for nodes that have an older version. */
@@ -45,6 +46,7 @@ public final class PieceFile {
     if (list.isEmpty()) {
       return;
     }
-    AtomicFile.replaceShared(of(bundle), draft -> Files.write(draft, list.get()));
+    AtomicFile.replaceShared(
+        of(bundle), draft -> Files.write(draft, list.get(), StandardOpenOption.CREATE_NEW));
   }
 }

@@ -8,6 +8,7 @@ import static io.mycelium.machine.backup.ComponentArchives.list;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.LockFile;
 import io.mycelium.machine.identity.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class ComponentBackup implements Closeable {
     this.fleet = fleet;
     DirectoryOwner.requireOrRoot(fleet.root());
     Path file = fleet.root().resolve("backup.lock");
-    lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    lock = LockFile.create(file);
     try {
       DirectoryOwner.handOver(fleet.root(), file);
       var _ = lock.lock();
@@ -114,9 +114,11 @@ public final class ComponentBackup implements Closeable {
     for (String node : fleet.nodeNames()) {
       // A fleet that has not started since its restore.
       for (Path waiting : list(fleet.node(node).resolve(ComponentArchives.WAITING))) {
+        DirectoryOwner.refuseForeignLinks(fleet.root(), List.of(waiting));
         Files.copy(waiting, archive(new Instance(node, ComponentArchives.component(waiting))));
       }
       for (Path data : list(ComponentArchives.data(fleet, node))) {
+        DirectoryOwner.refuseForeignLinks(fleet.root(), List.of(data));
         Instance instance = new Instance(node, String.valueOf(data.getFileName()));
         DataFolder offered = new DataFolder(data, BACKUP);
         if (!offered.exists()) {

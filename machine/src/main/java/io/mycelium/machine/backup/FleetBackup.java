@@ -1,5 +1,8 @@
 package io.mycelium.machine.backup;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.Json;
@@ -68,6 +71,8 @@ public final class FleetBackup {
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
     try (FleetLock lock = FleetLock.takeAsOwnerOrRoot(root)) {
       assert lock != null;
+      DirectoryOwner.refuseForeignLinks(fleet.root(), List.of(fleet.journal()));
+      DirectoryOwner.refuseForeignLinks(fleet.root(), ComponentArchives.list(fleet.journal()));
       try {
         return write(
             fleet, file -> ServedJournal.backupStopped(fleet, file, progress), target, progress);
@@ -146,7 +151,8 @@ public final class FleetBackup {
       throws IOException {
     String createdAt = CLOCK.instant().toString();
     BackupContents contents;
-    try (OutputStream bytes = new BufferedOutputStream(Files.newOutputStream(target));
+    try (OutputStream bytes =
+            new BufferedOutputStream(Files.newOutputStream(target, NOFOLLOW_LINKS, WRITE));
         ZipOutputStream zip = new ZipOutputStream(bytes)) {
       zip.setLevel(Deflater.BEST_SPEED);
       for (Path file : fleet.identityFiles()) {

@@ -61,6 +61,7 @@ public record SealedGaps(FleetDirectory fleet, List<Seal> absent, List<Path> els
   private boolean putBack(Seal seal, Path place) throws IOException {
     for (Path stored : SharedCopy.storedPaths(fleet, seal.digest())) {
       if (SealedCheck.matches(stored, seal)) {
+        DirectoryOwner.refuseForeignLinks(fleet.root(), List.of(fleet.archives(), stored));
         SharedFolder.createPrivate(fleet.archives());
         try {
           AtomicFile.replaceShared(place, draft -> link(draft, stored));

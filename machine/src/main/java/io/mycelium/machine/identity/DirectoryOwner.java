@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -28,7 +30,11 @@ public final class DirectoryOwner {
 
   /** The user who has founded or joined the fleet, or else the owner of the directory, if any. */
   public static Optional<String> of(Path root) {
-    return ownerOf(root.resolve(FLEET)).or(() -> ownerOf(root));
+    return founder(root).or(() -> ownerOf(root));
+  }
+
+  private static Optional<String> founder(Path root) {
+    return ownerOf(root.resolve(FLEET), NOFOLLOW_LINKS);
   }
 
   /** The user of this process; a number if the system has no name for that user. */
@@ -45,7 +51,8 @@ public final class DirectoryOwner {
     if (!owner.equals(user) && !unclaimed && !createsFilesAs(owner, root)) {
       throw new WardenException(
           ("%1$s belongs to the user %2$s, who could not use what %3$s writes there; run the"
-                  + " command as %2$s, or hand the stopped fleet over with 'chown -R %3$s %1$s'")
+                  + " command with 'sudo -u %2$s', or hand the stopped fleet over with"
+                  + " 'chown -R %3$s %1$s'")
               .formatted(root, owner, user));
     }
   }
@@ -61,18 +68,39 @@ public final class DirectoryOwner {
   }
 
   /**
+   * Keeps root from using paths in another user's directory if a link on their way leads to
+   * something that is not that user's. Does nothing for other users.
+   */
+  public static void refuseForeignLinks(Path root, List<Path> paths) {
+    String owner = of(root).orElse(ROOT);
+    if (!currentUser().equals(ROOT) || owner.equals(ROOT)) {
+      return;
+    }
+    for (Path path : paths) {
+      for (Path at = path; at != null && !root.startsWith(at); at = at.getParent()) {
+        if (Files.isSymbolicLink(at) && !ownerOf(at).equals(Optional.of(owner))) {
+          throw new WardenException(
+              ("%1$s is a link to something that does not belong to the user %2$s, so root does"
+                      + " not follow it; run the command with 'sudo -u %2$s'")
+                  .formatted(at, owner));
+        }
+      }
+    }
+  }
+
+  /**
    * Gives the files that root has created in the directory to its owner. Does nothing for other
    * users.
    *
    * @param entries files or folders directly in the directory; they may be missing
    */
   public static void handOver(Path root, Path... entries) {
-    if (!currentUser().equals(ROOT) || ownerOf(root.resolve(FLEET)).orElse(ROOT).equals(ROOT)) {
+    if (!currentUser().equals(ROOT) || founder(root).orElse(ROOT).equals(ROOT)) {
       return;
     }
     try (DirectoryStream<Path> folder = Files.newDirectoryStream(root)) {
       PosixFileAttributes owner =
-          Files.readAttributes(root.resolve(FLEET), PosixFileAttributes.class);
+          Files.readAttributes(root.resolve(FLEET), PosixFileAttributes.class, NOFOLLOW_LINKS);
       for (Path entry : entries) {
         if (Files.isDirectory(entry, NOFOLLOW_LINKS)
             && folder instanceof SecureDirectoryStream<Path> secure) {
@@ -132,9 +160,9 @@ public final class DirectoryOwner {
   }
 
   /** The owner of a file; empty if the file is missing or hidden from this user. */
-  public static Optional<String> ownerOf(Path file) {
+  public static Optional<String> ownerOf(Path file, LinkOption... options) {
     try {
-      return Optional.of(Files.getOwner(file).getName());
+      return Optional.of(Files.getOwner(file, options).getName());
     } catch (IOException missing) {
       return Optional.empty();
     }

@@ -1,5 +1,8 @@
 package io.mycelium.machine.identity;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.operator.WardenException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,11 +11,11 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A file lock of one process, which the system releases however that process ends. */
@@ -28,11 +31,7 @@ public final class LockFile implements AutoCloseable {
   /** Takes the lock and records its holder; empty while another process holds it. */
   public static Optional<LockFile> take(Path file) {
     try {
-      FileChannel channel =
-          FileChannel.open(
-              file,
-              EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      FileChannel channel = create(file);
       if (tryLock(channel) == null) {
         channel.close();
         return Optional.empty();
@@ -43,6 +42,20 @@ public final class LockFile implements AutoCloseable {
     } catch (IOException e) {
       throw new WardenException("%s can't be locked: %s".formatted(file, e), e);
     }
+  }
+
+  /** Opens or creates a file that is to be locked. */
+  public static FileChannel create(Path file) throws IOException {
+    return open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, NOFOLLOW_LINKS));
+  }
+
+  /** Root opens the locks of other users, who could point a link at any file. */
+  private static FileChannel open(Path file, Set<OpenOption> options) throws IOException {
+    if (Files.isSymbolicLink(file)) {
+      throw new WardenException(
+          "%s is a link, which a lock must not be; delete it".formatted(file));
+    }
+    return FileChannel.open(file, options, DurableFile.OWNER_ONLY);
   }
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
@@ -58,7 +71,7 @@ public final class LockFile implements AutoCloseable {
     if (Files.notExists(file)) {
       return false;
     }
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+    try (FileChannel channel = open(file, Set.of(StandardOpenOption.WRITE, NOFOLLOW_LINKS))) {
       return tryLock(channel) == null;
     } catch (IOException e) {
       throw new WardenException("%s can't be read: %s".formatted(file, e), e);
@@ -67,7 +80,7 @@ public final class LockFile implements AutoCloseable {
 
   /** The last holder of the lock, as it recorded itself. */
   public static String holder(Path file) {
-    try (FileChannel channel = FileChannel.open(file)) {
+    try (FileChannel channel = FileChannel.open(file, NOFOLLOW_LINKS)) {
       ByteBuffer bytes = ByteBuffer.allocate(MAX_HOLDER_BYTES);
       channel.read(bytes);
       String text = StandardCharsets.US_ASCII.decode(bytes.flip()).toString().strip();

@@ -7,6 +7,7 @@ import io.mycelium.machine.identity.DirectoryOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The folder that the nodes of a fleet fetch from when no peer has a bundle. A bundle appears in it
@@ -40,17 +41,18 @@ public record FleetSource(Path folder) {
 
   /** Deletes the bundle with this root, if it is there. */
   public void delete(Digest root) throws IOException {
+    var _ = directory();
     new Place(folder.resolve(root.hex() + ENDING), true).giveBack();
   }
 
   /** Stores a bundle under the root of its content. */
   public Place put(Path bundle, Digest root) throws IOException {
+    Path directory = directory();
     Path target = folder.resolve(root.hex() + ENDING);
     boolean added = !Files.exists(target);
     if (!added && Files.mismatch(bundle, target) < 0) {
       return new Place(target, false);
     }
-    Path directory = folder.toAbsolutePath().resolveSibling("");
     DirectoryOwner.requireOrRoot(directory);
     try {
       DirectoryTarget.copy(bundle, target);
@@ -59,5 +61,12 @@ public record FleetSource(Path folder) {
       DirectoryOwner.handOver(directory, folder.toAbsolutePath());
     }
     return new Place(target, added);
+  }
+
+  /** The fleet directory; refuses a link that root must not follow. */
+  private Path directory() {
+    Path directory = folder.toAbsolutePath().resolveSibling("");
+    DirectoryOwner.refuseForeignLinks(directory, List.of(folder.toAbsolutePath()));
+    return directory;
   }
 }

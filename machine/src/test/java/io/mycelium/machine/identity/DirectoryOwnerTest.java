@@ -2,11 +2,13 @@ package io.mycelium.machine.identity;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.fleet.api.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.security.SecureRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,5 +58,27 @@ final class DirectoryOwnerTest {
     assertThat(ownerOf("made/inner/file")).isEqualTo(owner);
     assertThat(ownerOf("kept")).isEqualTo(user);
     assertThat(ownerOf("kept/key")).isEqualTo(user);
+  }
+
+  @Test
+  void lock_thatIsALink_isRefused_andItsTargetIsNeitherChangedNorShown() throws IOException {
+    Path kept = Files.writeString(root.resolve("kept"), "private");
+    Path link = Files.createSymbolicLink(root.resolve(FleetTokens.LOCK_FILE), kept);
+
+    assertThatThrownBy(() -> new FleetTokens(root).create("a", Role.VIEWER, new SecureRandom()))
+        .hasMessageContaining(link + " is a link");
+    assertThatThrownBy(() -> LockFile.isHeld(link)).hasMessageContaining(link + " is a link");
+    assertThat(LockFile.holder(link)).isEqualTo("unknown");
+    assertThat(kept).hasContent("private");
+  }
+
+  @Test
+  void owner_isNotTakenFromTheTargetOfALink() throws IOException {
+    Path fleet = root.resolve("fleet.json");
+    Files.delete(fleet);
+    Files.createSymbolicLink(fleet, Files.createFile(root.resolve("kept")));
+    Files.getFileAttributeView(fleet, PosixFileAttributeView.class, NOFOLLOW_LINKS).setOwner(owner);
+
+    assertThat(DirectoryOwner.of(root)).contains(owner.getName());
   }
 }
