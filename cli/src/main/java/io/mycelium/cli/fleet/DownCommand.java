@@ -4,6 +4,7 @@ import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.lease.LeaseWatch;
 import io.mycelium.machine.warden.FleetProcesses;
 import io.mycelium.machine.warden.HandoverReport;
@@ -77,6 +78,8 @@ public final class DownCommand extends FleetCommand {
   }
 
   private void endWithoutWarden() throws InterruptedException {
+    // The owner's files name the processes to kill and the folders to delete.
+    DirectoryOwner.require(fleet.data());
     OrphanNodes orphans = OrphanNodes.of(fleet.data());
     List<ProcessHandle> unlisted =
         FleetProcesses.of(fleet.data()).stream()

@@ -3,6 +3,7 @@ package io.mycelium.cli.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.cli.RootCommand;
+import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
 import java.io.IOException;
@@ -177,5 +178,21 @@ final class BadInputTest {
     FleetDirectory fleet = fleet("f", 1);
     assertThat(assertRefused(fleet.root(), "down")).contains("no fleet runs");
     assertThat(assertRefused(temp.resolve("none"), "down")).contains("no fleet runs");
+  }
+
+  /** Only root can give a directory away; any other user is the owner. */
+  @Test
+  void down_withoutAWarden_isLeftToTheOwner() throws IOException {
+    FleetDirectory fleet = fleet("f", 1);
+    String expected = "no fleet runs";
+    if (DirectoryOwner.currentUser().equals(DirectoryOwner.ROOT)) {
+      Files.setAttribute(fleet.root().resolve("fleet.json"), "unix:uid", 65_534);
+      expected = "'sudo -u %s'".formatted(DirectoryOwner.of(fleet.root()).orElseThrow());
+    }
+    StringWriter err = new StringWriter();
+    CommandLine line = RootCommand.commandLineFor("down").setErr(new PrintWriter(err, true));
+
+    assertThat(line.execute("down", "--data", fleet.root().toString())).isEqualTo(1);
+    assertThat(err.toString()).contains(expected);
   }
 }
