@@ -9,14 +9,16 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.UsageMeter;
+import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -78,7 +80,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     slot.queue()
         .add(
             this,
-            slot.memoryBytes(),
+            new ProgramQueue.Need(slot.memoryBytes(), slot.claim()),
             invocation.priority(),
             new Lane(invocation.submitter(), invocation.job()),
             why -> {
@@ -104,6 +106,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       result = new TaskOutcome.Failed("the node could not run the program: " + e);
     } finally {
       limits = null;
+      slot.claim().release();
       if (!invocation.isCheck() && !resumes) {
         slot.queue().release(slot.memoryBytes());
       }
@@ -199,11 +202,20 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
   }
 
-  /** The folders in which the program may write outputs. */
-  private List<Path> resultFolders(ProgramFolders folders) {
-    return slot.spec().scratch()
-        ? List.of(folders.outputs(), folders.component())
-        : List.of(folders.outputs());
+  /** The folders in which the program may write outputs, each with the test of their names. */
+  private Map<Path, Predicate<Path>> resultFolders(ProgramFolders folders) {
+    Map<Path, Predicate<Path>> all = new LinkedHashMap<>();
+    all.put(folders.outputs(), _ -> true);
+    if (slot.spec().scratch()) {
+      all.put(folders.component(), DeclaredOutputs.matcher(slot.spec()));
+    }
+    return all;
+  }
+
+  private long outputBytes(ProgramFolders folders) {
+    return resultFolders(folders).entrySet().stream()
+        .mapToLong(each -> new SlotDirectory(each.getKey(), 0).usedBytes(each.getValue()))
+        .sum();
   }
 
   private TaskOutcome supervise(AttemptProcess child, ProgramFolders folders)
@@ -213,7 +225,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
         new AttemptLimits(
             slot,
             Stream.concat(
-                    resultFolders(folders).stream(),
+                    resultFolders(folders).keySet().stream(),
                     Stream.of(
                         folders.temporary(),
                         folders.sharedMemory(),
@@ -227,21 +239,21 @@ final class ProgramAttempt implements RunningTask, Runnable {
     boolean onlyHelpers;
     boolean mayBeIncomplete;
     try {
-      List<Path> seen = new ArrayList<>();
-      for (Path each : resultFolders(slot.seen(folders))) {
-        seen.add(slot.sandbox() == null ? each.toRealPath() : each);
+      Map<Path, Predicate<Path>> seen = new LinkedHashMap<>();
+      for (Map.Entry<Path, Predicate<Path>> each : resultFolders(slot.seen(folders)).entrySet()) {
+        seen.put(
+            slot.sandbox() == null ? each.getKey().toRealPath() : each.getKey(), each.getValue());
       }
       child.process().begin(output);
       LeftoverWatch leftovers =
           new LeftoverWatch(
-              () ->
-                  Leftovers.of(
-                      child.leftovers(seen),
-                      stdout.sizeBytes() + AttemptLimits.usedBytes(resultFolders(folders))),
+              () -> Leftovers.of(child.leftovers(seen), stdout.sizeBytes() + outputBytes(folders)),
               slot.node().programs().stopGrace(),
-              invocation.listener());
+              invocation.listener(),
+              meter::endAt);
       onlyHelpers = awaitExit(child, output, measured, leftovers, meter);
       mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
+      meter.endAt(nanos.getAsLong());
       child.awaitOthers(invocation, () -> killAtNanos != null);
     } finally {
       Optional<SupervisedFolder> adopted = supervised().filter(_ -> resumes);
@@ -264,7 +276,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
     int status = onlyHelpers ? 0 : child.process().status();
     exitStatus = status;
     Optional<TaskOutcome> invalid =
-        killAtNanos == null ? new DeclaredOutputs(slot, folders).apply() : Optional.empty();
+        killAtNanos == null
+            ? new DeclaredOutputs(slot, folders, measured, () -> killAtNanos != null).apply()
+            : Optional.empty();
     if (mayBeIncomplete) {
       KilledMarker.addTo(folders.outputs());
     }
@@ -276,7 +290,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
           .orElseThrow()
           .lost("it has failed, and the Java runtime in its sandbox was deleted");
     }
-    return new AttemptException("program-failed", failure(status, output.lastLine(), measured))
+    return new AttemptException("program-failed", failure(status, output.lastLines(), measured))
         .outcome();
   }
 
@@ -326,14 +340,15 @@ final class ProgramAttempt implements RunningTask, Runnable {
         Math.clamp(ageNanos / 8, MIN_CHECK_INTERVAL.toNanos(), MAX_CHECK_INTERVAL.toNanos()));
   }
 
-  private String failure(int status, String lastLine, AttemptLimits measured) {
+  private String failure(int status, List<String> lastLines, AttemptLimits measured) {
+    String lastLine = lastLines.isEmpty() ? "" : lastLines.getLast();
     StringBuilder text = new StringBuilder("the program exited with status " + status);
     if (status > SIGNALS && status <= SIGNALS + MAX_SIGNAL) {
       text.append(" (signal %d)".formatted(status - SIGNALS));
     }
     text.append(measured.hint(status, lastLine));
     text.append(WorkingFolder.hint(slot.spec(), lastLine));
-    slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLine)));
+    slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLines)));
     // The reason is stored in an event, and the line might show a secret.
     if (!lastLine.isEmpty() && !hasSecrets) {
       text.append(": ").append(FailureText.cut(lastLine.strip(), MAX_QUOTED_LENGTH));

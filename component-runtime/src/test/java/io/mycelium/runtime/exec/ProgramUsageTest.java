@@ -6,6 +6,7 @@ import io.mycelium.runtime.AttemptUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,14 +36,32 @@ final class ProgramUsageTest {
   @ParameterizedTest
   @EnumSource
   void processorTime_includesChildrenThatHaveExited(Way way) throws IOException {
-    AttemptUsage usage =
-        usage(way, "(ulimit -t 1; while :; do :; done); sleep 3; echo done", "done");
+    // The child reads its own ticks, since 'ulimit -t' is inexact on a busy machine.
+    String second =
+        "(while read -r x x x x x x x x x x x x x u s x </proc/self/stat; [ $((u + s)) -lt 100 ]; do :; done)";
+    AttemptUsage usage = usage(way, second + "; sleep 3; echo done", "done");
 
     assertThat(usage.processorMs()).isBetween(900L, 1_400L);
     assertThat(usage.durationMs()).isGreaterThanOrEqualTo(3_900);
     assertThat(usage.peakMemoryBytes()).isBetween(1L, 16L << 20);
     assertThat(usage.processorSampled()).isTrue();
     assertThat(usage.memorySampled()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void duration_leavesOutTheWaitForAnIdleHelper(Way way) throws IOException {
+    AttemptUsage usage =
+        usage(way, "(while :; do sleep 0.2; done) >/dev/null 2>&1 & sleep 1; echo done", "done");
+
+    assertThat(usage.durationMs()).isBetween(1_000L, 2_900L);
+  }
+
+  @Test
+  void duration_includesWorkThatOutlastsTheProgram() throws IOException {
+    String script = "echo done >$TMPDIR/f; tail -F $TMPDIR/f & (sleep 2; echo late) &";
+
+    assertThat(usage(Way.SANDBOXED, script, "late").durationMs()).isGreaterThanOrEqualTo(2_000);
   }
 
   @ParameterizedTest
