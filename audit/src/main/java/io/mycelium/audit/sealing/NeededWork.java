@@ -67,6 +67,11 @@ final class NeededWork {
     }
   }
 
+  /** Keeps the keys of the tasks that others await; call it after the last event of a task. */
+  void endTaskEvents() {
+    awaited.all().map(Retained::nameOf).forEach(this::addStep);
+  }
+
   /** Keeps a task, and the others with its key, of which one may have replaced its result. */
   void addTask(String task) {
     tasks.add(task);

@@ -92,6 +92,7 @@ public final class SealedRemoval {
     store.begin(through);
     Map<String, Span> spans = new TreeMap<>();
     scan("", Long.MAX_VALUE, row -> survey(row, spans));
+    needed.endTaskEvents();
     trimLivingEntities(spans);
     forEachId(
         ScheduleActor.KEY,

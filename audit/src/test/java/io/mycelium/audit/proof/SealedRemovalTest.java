@@ -3,6 +3,7 @@ package io.mycelium.audit.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobPlan;
@@ -77,6 +78,26 @@ final class SealedRemovalTest {
       assertThat(ids("Task|job.")).allMatch(item -> ids("Job|").contains(item.split("\\.", 2)[0]));
     }
     assertThat(ids("")).containsExactly(SealLog.ID);
+  }
+
+  /** Otherwise the result that the rerun has replaced would be reused again. */
+  @Test
+  void awaitedStep_keepsItsRerun() throws IOException {
+    String replaced = TaskOrigin.Step.idOf(Envelope.GENESIS, 1).value();
+    String rerun = TaskOrigin.Step.idOf(Envelope.GENESIS, 2).value();
+    log.run(replaced);
+    log.run(rerun);
+    log.append(
+        "waiting",
+        new TaskEvent.Submitted(
+            new TaskId("waiting"),
+            body(after(replaced, "before")),
+            Envelope.GENESIS,
+            SignedLog.CAUSE));
+    log.seal(LogSealer.FILE_BYTES);
+
+    assertThat(log.free()).isZero();
+    assertThat(ids("Task|")).contains(replaced, rerun);
   }
 
   @Test
