@@ -195,6 +195,9 @@ launch() {
   classify "$@"
   add_jars "$lib"
   local java=("$runtime/bin/java" "${flags[@]}" --module-path "$module_path" --add-modules io.mycelium.api)
+  # To write its counters, the JVM visits /tmp/hsperfdata_USER. It stays there if it can't read the
+  # folder that it came from, as after "sudo -u", and the next JVM deletes what a command wrote there.
+  if [[ ! -r . || ! -x . ]]; then java+=(-XX:+PerfDisableSharedMem); fi
   if [[ -n "$trust_store" ]]; then java+=(-Djavax.net.ssl.trustStore="$trust_store"); fi
   if [[ -n "$cache" ]]; then
     case "${1:-}" in

@@ -7,6 +7,7 @@ import io.mycelium.distribution.SparePorts;
 import io.mycelium.fleet.operator.ProgramVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,20 @@ final class PackageEndToEnd {
     done("up", "--detach");
     done("task", "submit", "--component", "empty", "--operation", "nothing", "--wait");
     assertThat(done("memory", "measure", "--node", "node-1")).containsPattern("slots: +1");
+  }
+
+  /** As after {@code sudo -u} in another user's home folder. */
+  @Test
+  void relativePath_inAFolderThatCanNotBeListed_staysInThatFolder() throws Exception {
+    Path box = Files.createDirectory(temp.resolve("box"));
+    Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("-wx-wx-wx"));
+    List<String> command = new ArrayList<>(List.of(BareShell.find("env").toString(), "-C", "box"));
+    command.addAll(command("keys", "generate", "publisher"));
+
+    shell.done(command);
+
+    Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("rwx------"));
+    assertThat(box.resolve("publisher.key")).isRegularFile();
   }
 
   @Test
