@@ -110,7 +110,7 @@ public final class Sheet {
     };
   }
 
-  /** What the author may not have meant. Each begins with {@code line N: }. */
+  /** Warnings about likely mistakes in the sheet. Each begins with {@code line N: }. */
   public List<String> warnings() {
     return List.copyOf(warnings.values());
   }

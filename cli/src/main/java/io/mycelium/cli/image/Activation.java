@@ -27,7 +27,7 @@ final class Activation {
   /** The {@code PATH} that the scripts get. In their result it stands for the program's own. */
   private static final String PATH = Image.CONDA_PREFIX + "/bin:/usr/bin:/bin";
 
-  /** What a shell in the sandbox has before the activation. Nothing comes from the author. */
+  /** The variables of the shell before the activation. None comes from the author. */
   private static final Map<String, String> BEFORE =
       Map.of(
           "PATH", PATH,

@@ -65,7 +65,7 @@ public final class CondaEnvironment implements ImageSource {
   private final String packages;
 
   /**
-   * What {@code component.yaml} asks of an environment.
+   * The options of an environment in {@code component.yaml}.
    *
    * @param skipped the packages whose post-link scripts do not run
    */

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a dry run says about a step. */
+/** The forecast of a dry run for one step. */
 final class Forecast {
   private static final int MAX_SHOWN = 3;
 
