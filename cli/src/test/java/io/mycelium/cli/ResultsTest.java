@@ -154,7 +154,11 @@ final class ResultsTest {
     assertThat(temp.resolve("a/d").toFile().list()).containsExactly(name);
 
     group("d/" + name, "newer", "newer");
-    assertThat(said(1, command)).contains("exists with other content");
+    assertThat(said(1, command))
+        .contains("exists with other content", "mycelium " + command + " --overwrite");
+    assertThat(said(1, "task output a --output-dir " + temp.resolve("a")))
+        .contains(
+            "mycelium task output a --output-dir %s --overwrite".formatted(temp.resolve("a")));
     assertThat(temp.resolve("a/d/" + name)).hasContent("right");
     assertThat(said(0, command + " --overwrite")).contains("outputs of 1 items");
     assertThat(temp.resolve("a/d/" + name)).hasContent("newer");
@@ -308,6 +312,34 @@ final class ResultsTest {
     assertThat(said(0, run)).contains("1 of 1 succeeded");
     Files.writeString(sheet, "name,n\na,x\033[2J");
     assertThat(said(1, run)).contains("rows.csv: line 2", "[2J").doesNotContain("\033");
+  }
+
+  @Test
+  void job_ofManyShortItems_endsWithAHintToBatchThem() throws IOException {
+    assertThat(runItems(2_000, 12, "")).endsWith("add --batch 100.\n").contains("12 ms");
+    assertThat(runItems(200, 12, "")).contains("--batch 12.");
+    assertThat(
+            List.of(
+                runItems(2_000, 500, ""),
+                runItems(99, 12, ""),
+                runItems(2_000, 12, " --batch 1"),
+                runItems(2_000, 12, " --reuse"),
+                runItems(2_000, 12, " --option on-cut-off=10min"),
+                runItems(2_000, 12, " -o json")))
+        .noneMatch(text -> text.contains("--batch"));
+  }
+
+  /** The output of a new job whose programs each take this long. */
+  private String runItems(int items, int durationMs, String options) throws IOException {
+    job("1.0.1");
+    Map<String, Object> facts = new HashMap<>(Map.of("job", "j", "items", items, "parallel", 16));
+    facts.putAll(Map.of("state", "running", "running", 16, "submitted", "2020-01-01T00:00:00Z"));
+    answers.put("/v1/jobs", resource("j", Map.copyOf(facts)));
+    facts.putAll(Map.of("state", "succeeded", "running", 0, "succeeded", items));
+    answers.put("/v1/jobs/j", resource("j", facts));
+    Object task = resource("a", Map.of("usage", Map.of("duration-ms", durationMs)));
+    answers.put("/v1/jobs/j/results", items(resource("a", Map.of("number", 1, "task", task))));
+    return said(0, runJob().replace(" --job j", "") + options);
   }
 
   @Test

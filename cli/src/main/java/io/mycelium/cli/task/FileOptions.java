@@ -10,6 +10,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.runtime.exec.KilledMarker;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -110,8 +112,7 @@ final class FileOptions {
     String done =
         outputs.isEmpty()
             ? "Task %s has no output files.".formatted(task.id())
-            : Unfinished.fetch(into, "task output " + FleetOptions.word(task.id().value()), fleet)
-                .during(err, () -> download(transfers, outputs, into, err));
+            : continuable(task, into, fleet, err, () -> download(transfers, outputs, into, err));
     if (!into.isCurrent()) {
       Set<String> names = outputs.stream().map(NamedFile::name).collect(Collectors.toSet());
       OtherFiles.notice(into.root(), names).map(TerminalText::line).ifPresent(err::println);
@@ -119,6 +120,21 @@ final class FileOptions {
     return task.hasSucceeded() || task.outputs().isEmpty()
         ? done
         : done + "; the task has not succeeded, so its files may be partial";
+  }
+
+  /** Runs a download, and names the command that continues it if it ends early. */
+  private static String continuable(
+      Task task,
+      OutputFolder into,
+      FleetOptions fleet,
+      PrintWriter err,
+      Supplier<String> download) {
+    String command = "task output " + FleetOptions.word(task.id().value());
+    try {
+      return Unfinished.fetch(into, command, fleet).onExit(err, download);
+    } catch (RefusedException e) {
+      throw Unfinished.fetch(into, command, fleet, OutputFolder.isClash(e)).addedTo(e);
+    }
   }
 
   private static String download(

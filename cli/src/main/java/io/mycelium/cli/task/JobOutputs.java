@@ -67,6 +67,9 @@ final class JobOutputs {
   /** How many of them are erased, and so need no advice. */
   private int erased;
 
+  /** Whether one of them has a file with other content in the folder. */
+  private boolean hasClash;
+
   /** How many of the fetched items the folder had already. */
   private int unchanged;
 
@@ -86,10 +89,10 @@ final class JobOutputs {
   /** Fetches with progress, and prints the notices. */
   Fetched fetch(JobFacts job, PrintWriter err) {
     folder.create();
-    Unfinished incomplete = Unfinished.fetch(folder, "job output " + job.job(), fleet);
+    String command = "job output " + job.job();
     int refused =
-        incomplete.during(
-            err, () -> ProgressLines.during(err, "", status -> fetchAll(job, status, err)));
+        Unfinished.fetch(folder, command, fleet)
+            .during(err, () -> ProgressLines.during(err, "", status -> fetchAll(job, status, err)));
     List<String> notices = new ArrayList<>();
     missing.forEach(
         (why, names) ->
@@ -108,7 +111,7 @@ final class JobOutputs {
     if (missing.containsKey("running")) {
       Unfinished.job(job.job(), fleet, folder).print(err);
     } else if (refused > lost + erased) {
-      incomplete.print(err);
+      Unfinished.fetch(folder, command, fleet, hasClash).print(err);
     }
     return missing.isEmpty()
         ? new Fetched(
@@ -243,6 +246,7 @@ final class JobOutputs {
         }
         miss(item, NOT_FETCHED);
         lost += ApiError.NOT_FOUND.caused(e) ? 1 : 0;
+        hasClash |= OutputFolder.isClash(e);
         err.println(TerminalText.line("%s: %s".formatted(item.item(), e.getMessage())));
         err.flush();
       }

@@ -14,6 +14,7 @@ import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.FilesApi;
 import java.io.IOException;
+import java.io.Serial;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -30,6 +31,16 @@ import java.util.stream.Stream;
  * @param overwrite whether a file with other content is replaced
  */
 record OutputFolder(Path root, boolean overwrite) {
+  /** The cause of a refusal that {@code --overwrite} avoids. */
+  private static final class OtherContentException extends Exception {
+    @Serial private static final long serialVersionUID = 1L;
+  }
+
+  /** Whether a fetch was refused because a file has other content. */
+  static boolean isClash(RefusedException refusal) {
+    return refusal.getCause() instanceof OtherContentException;
+  }
+
   /** Creates the folder if it is missing, and refuses one that can't be written. */
   void create() {
     if (Files.exists(root) && !(Files.isDirectory(root) && Files.isWritable(root))) {
@@ -206,7 +217,8 @@ record OutputFolder(Path root, boolean overwrite) {
     if (!isThere && !overwrite) {
       throw new RefusedException(
           "%s exists with other content, so nothing was written; add --overwrite, or give another --output-dir"
-              .formatted(target));
+              .formatted(target),
+          new OtherContentException());
     }
     return !isThere;
   }

@@ -208,7 +208,11 @@ public final class RunCommand extends FleetCommand {
       return report.started(submitted);
     }
     boolean limited = line().getParseResult().hasMatchedOption("--timeout");
-    return report.follow(submitted, limited ? limit : JobReport.NO_LIMIT, folder);
+    int code = report.follow(submitted, limited ? limit : JobReport.NO_LIMIT, folder);
+    if (code == ExitCodes.DONE && !submitted.hasEnded() && !output.isForPrograms()) {
+      BatchHint.of(task, submitted, report.jobs()).ifPresent(this::note);
+    }
+    return code;
   }
 
   private RunInput inputs(ApiClient client) {

@@ -75,9 +75,19 @@ public final class Unfinished {
 
   /** A download into a folder, which this command continues. */
   static Unfinished fetch(OutputFolder folder, String command, FleetOptions fleet) {
+    return fetch(folder, command, fleet, false);
+  }
+
+  /** The same; after a {@linkplain OutputFolder#isClash clash}, the command replaces files. */
+  static Unfinished fetch(OutputFolder folder, String command, FleetOptions fleet, boolean clash) {
     return new Unfinished(
         "The outputs in %s are incomplete".formatted(folder.root()),
-        "To fetch the rest: mycelium " + command + folder.asOptions() + fleet.asOptions());
+        "To fetch the rest%s: mycelium %s%s%s"
+            .formatted(
+                clash ? ", and replace the files with other content" : "",
+                command,
+                new OutputFolder(folder.root(), folder.overwrite() || clash).asOptions(),
+                fleet.asOptions()));
   }
 
   private static Unfinished goesOn(String subject, String resume, String stop, FleetOptions fleet) {
