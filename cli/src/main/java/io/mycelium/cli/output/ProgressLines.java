@@ -17,9 +17,14 @@ public final class ProgressLines implements Consumer<String> {
     this.prefix = prefix;
   }
 
-  /** Does long work, and prints its status after the prefix once a second. */
+  /**
+   * Does long work, and prints its status after the prefix once a second. Each status also checks
+   * the {@link HeapGrowth}.
+   */
   public static <T> T during(PrintWriter err, String prefix, Function<Consumer<String>, T> work) {
-    return Ticker.during(work, new ProgressLines(err, prefix));
+    HeapGrowth heap = HeapGrowth.ofProcess();
+    return Ticker.during(
+        status -> work.apply(status.andThen(_ -> heap.check())), new ProgressLines(err, prefix));
   }
 
   @Override
