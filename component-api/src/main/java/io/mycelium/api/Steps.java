@@ -171,11 +171,28 @@ public interface Steps {
   List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun);
 
   /**
+   * Like {@link #start} outside of a dry run, but the answer ends once it has {@code room} items
+   * that have not succeeded. So one call can find the earlier work of many items, and still submits
+   * few. Since API 0.1.3.
+   */
+  default List<Status> startWithin(TaskId run, Step step, List<Item> items, int room) {
+    return start(run, step, items.subList(0, Math.min(room, items.size())), false);
+  }
+
+  /**
    * Waits until one of these tasks has ended, and returns some that have, each as not the run's
    * own. Unless {@link #start} has said that it is, ask that again: it checks whether the task may
    * be reused.
    */
   List<Status> await(TaskId run, List<String> tasks, Duration atMost);
+
+  /**
+   * Like {@link #await}, but after the first end it waits a moment longer, or until {@code count}
+   * tasks have ended. Short tasks so need fewer calls. Since API 0.1.3.
+   */
+  default List<Status> awaitSeveral(TaskId run, List<String> tasks, int count, Duration atMost) {
+    return await(run, tasks, atMost);
+  }
 
   /**
    * Adds to the run's record in the event log, from which its progress and its history are shown.

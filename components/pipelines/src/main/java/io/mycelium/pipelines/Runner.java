@@ -30,6 +30,9 @@ final class Runner {
   private static final Duration RECORD_EVERY = Duration.ofSeconds(1);
   private static final int MAX_STARTED_AT_ONCE = 100;
 
+  /** After a call that has found earlier work, the next asks for this many times as much. */
+  private static final int LOOK_AHEAD_FACTOR = 4;
+
   /** With one more item's, the arguments of a call stay below the limit of its size. */
   private static final int MAX_ARGUMENT_CHARACTERS = 50_000;
 
@@ -207,11 +210,26 @@ final class Runner {
     if (!open.isEmpty()) {
       boolean canStart =
           steps.values().stream().anyMatch(step -> step.room() > 0 && step.hasWaiting());
-      await(open, advanced && canStart ? Duration.ZERO : RECORD_EVERY);
+      await(
+          open,
+          waits && !canStart ? spare() : 1,
+          advanced && canStart ? Duration.ZERO : RECORD_EVERY);
     } else if (waits && !advanced) {
       fleet.pause();
     }
     return advanced || waits || !open.isEmpty();
+  }
+
+  /**
+   * How many tasks may end before the next ones start, while the processors stay busy. Unless a
+   * step has its own limit, at least two are open for each.
+   */
+  private int spare() {
+    return steps.values().stream()
+        .filter(StepRun::hasWaiting)
+        .mapToInt(step -> step.step.parallel() == 0 ? Math.max(1, step.open.size() / 3) : 1)
+        .min()
+        .orElse(1);
   }
 
   private void fail(StepRun step, TaskFailedException why) {
@@ -221,24 +239,24 @@ final class Runner {
 
   /** Returns whether an item has got further. */
   private boolean start(StepRun step) {
-    List<Steps.Item> next = new ArrayList<>();
-    int files = 0;
-    int characters = 0;
-    for (Steps.Item item : step.waiting) {
-      if (next.size() >= Math.min(step.room(), MAX_STARTED_AT_ONCE)
-          || characters >= MAX_ARGUMENT_CHARACTERS
-          || files >= Steps.MAX_PER_CALL - FileNames.MAX_FILES) {
-        break;
-      }
-      next.add(step.whole(item, fleet));
-      files += next.getLast().files().size();
-      characters += item.arguments().toString().length();
-    }
+    int room = step.room();
+    List<Steps.Item> next =
+        next(step, room <= 0 ? 0 : Math.min(room + step.lookAhead, MAX_STARTED_AT_ONCE));
     if (next.isEmpty()) {
       return false;
     }
     List<Steps.Status> statuses =
-        fleet.ask((port, run) -> port.start(run, step.work(), next, dryRun));
+        fleet.ask(
+            (port, run) ->
+                dryRun
+                    ? port.start(run, step.work(), next, true)
+                    : port.startWithin(run, step.work(), next, room));
+    step.lookAhead =
+        LOOK_AHEAD_FACTOR
+            * (int)
+                statuses.stream()
+                    .filter(is -> dryRun || is.state() == Steps.State.SUCCEEDED)
+                    .count();
     step.delay = "";
     int delayed = 0;
     for (Steps.Status status : statuses) {
@@ -252,6 +270,24 @@ final class Runner {
       }
     }
     return delayed < statuses.size();
+  }
+
+  /** The first waiting items, as many as fit into a call. */
+  private List<Steps.Item> next(StepRun step, int most) {
+    List<Steps.Item> next = new ArrayList<>();
+    int files = 0;
+    int characters = 0;
+    for (Steps.Item item : step.waiting) {
+      if (next.size() >= most
+          || characters >= MAX_ARGUMENT_CHARACTERS
+          || files >= Steps.MAX_PER_CALL - FileNames.MAX_FILES) {
+        break;
+      }
+      next.add(step.whole(item, fleet));
+      files += next.getLast().files().size();
+      characters += item.arguments().toString().length();
+    }
+    return next;
   }
 
   private void started(StepRun step, Steps.Item item, Steps.Status status) {
@@ -305,9 +341,10 @@ final class Runner {
         .filter(reason -> !reason.isEmpty());
   }
 
-  private void await(List<String> open, Duration atMost) {
+  private void await(List<String> open, int count, Duration atMost) {
     List<String> asked = open.subList(0, Math.min(open.size(), Steps.MAX_PER_CALL));
-    for (Steps.Status status : fleet.ask((port, run) -> port.await(run, asked, atMost))) {
+    for (Steps.Status status :
+        fleet.ask((port, run) -> port.awaitSeveral(run, asked, count, atMost))) {
       boolean own = ownOpen.remove(status.task());
       for (StepRun step : steps.values()) {
         for (Steps.Item item :

@@ -65,6 +65,9 @@ final class StepRun {
   int reused;
   int failed;
 
+  /** How many items beyond its room the next call asks for, since they may have run already. */
+  int lookAhead;
+
   /** Whether it has reused a task of another run. */
   boolean foundEarlierWork;
 

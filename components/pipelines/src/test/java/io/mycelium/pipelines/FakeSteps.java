@@ -36,6 +36,8 @@ final class FakeSteps implements Steps, TaskContext {
   final List<String> cancelled = new ArrayList<>();
   List<Entry> inputs = List.of();
   int mostOpen;
+  int starts;
+  boolean cutsAnswers = true;
   String failing = "bad";
 
   /** The digest of the settings once a task exists. */
@@ -105,6 +107,20 @@ final class FakeSteps implements Steps, TaskContext {
     mostOpen = Math.max(mostOpen, open.size());
     called();
     return answers.subList(0, 1 + random.nextInt(answers.size()));
+  }
+
+  @Override
+  public List<Status> startWithin(TaskId run, Step step, List<Item> items, int room) {
+    List<Status> answers = new ArrayList<>();
+    int left = room;
+    for (int i = 0; i < items.size() && left > 0; i++) {
+      answers.add(start(step, items.get(i), false));
+      left -= answers.getLast().state() == State.SUCCEEDED ? 0 : 1;
+    }
+    mostOpen = Math.max(mostOpen, open.size());
+    starts++;
+    called();
+    return cutsAnswers ? answers.subList(0, 1 + random.nextInt(answers.size())) : answers;
   }
 
   private Status start(Step step, Item item, boolean dryRun) {

@@ -74,6 +74,21 @@ final class RunnerTest {
   }
 
   @Test
+  void earlierWork_isFoundInLargeGroups_whileNewTasksKeepToTheLimit() {
+    String pipeline = "steps: {fit: {run: c/fit, each: input, parallel: 2}}";
+    FakeSteps fleet = fleet(1, 1_000);
+    var _ = run(pipeline, fleet, false);
+    fleet.tasks.keySet().removeIf(task -> task.matches(".*name=50[0-4].txt.*"));
+    fleet.cutsAnswers = false;
+    fleet.starts = 0;
+
+    assertThat(run(pipeline, fleet, false).steps()).allMatch(StepRun::hasSucceeded);
+    assertThat(fleet.submitted).hasSize(1_001 + 5);
+    assertThat(fleet.starts).isLessThan(30);
+    assertThat(fleet.mostOpen).isEqualTo(2);
+  }
+
+  @Test
   void failure_stopsNewTasks_andLetsOpenOnesEnd() {
     FakeSteps fleet = fleet(2, 50);
 

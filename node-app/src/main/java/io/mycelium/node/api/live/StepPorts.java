@@ -24,7 +24,6 @@ import io.mycelium.api.FileNames;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Steps;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.extension.Step;
 import io.mycelium.distribution.file.FileStoreException;
@@ -40,7 +39,8 @@ import io.mycelium.node.api.job.Launches;
 import io.mycelium.node.api.job.StepAdmission;
 import io.mycelium.node.api.reuse.RunRecords;
 import io.mycelium.node.api.reuse.SharedTasks;
-import io.mycelium.node.api.task.StoredTasks;
+import io.mycelium.node.api.reuse.TaskSearch.Wanted;
+import io.mycelium.node.api.task.RecentTasks;
 import io.mycelium.node.api.task.WaitingTasks;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
@@ -52,21 +52,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /** Serves {@link Steps} to the components on this member, and their routes. */
 public final class StepPorts {
   private static final int AT_ONCE = 8;
   private static final int MAX_CONTENT_BYTES = 512 << 10;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+  private static final Duration MAX_FURTHER_WAIT = Duration.ofMillis(100);
 
   private final KindPorts ports;
   private final SharedTasks shared;
   private final FleetFiles files;
   private final StepAdmission admission;
   private final RunRecords records;
+  private final RecentTasks runs;
   private final SharedWaits waits = new SharedWaits();
 
   /** Starts the region of the runs' records. */
@@ -77,6 +82,7 @@ public final class StepPorts {
     this.files = launches.admission().files();
     this.admission = new StepAdmission(ports.context(), launches);
     this.records = new RunRecords(ports.context().journal(), new WaitingTasks(ports.asking()));
+    this.runs = new RecentTasks(ports.context().journal());
     ports
         .regions()
         .spread(
@@ -142,6 +148,18 @@ public final class StepPorts {
     return List.copyOf(all.subList(0, count));
   }
 
+  /** Returns whether so many of the futures were done in time. */
+  private static boolean awaitDone(List<? extends CompletableFuture<?>> all, int count, long ms) {
+    CompletableFuture<Boolean> enough = new CompletableFuture<>();
+    AtomicInteger done = new AtomicInteger();
+    for (CompletableFuture<?> each : all) {
+      var _ = each.handle((_, _) -> done.incrementAndGet() >= count && enough.complete(true));
+    }
+    return enough
+        .completeOnTimeout(false, Math.min(ms, MAX_WAIT.toMillis()), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
   private static Steps.Status status(Launch launch, String task, boolean own, List<Entry> outputs) {
     Steps.State state =
         switch (launch.status()) {
@@ -163,8 +181,7 @@ public final class StepPorts {
     }
 
     private StepAdmission.Run known(TaskId id) {
-      return new StoredTasks(ports.context().journal())
-          .find(id)
+      return runs.find(id)
           .filter(task -> task.first().body().loads().getFirst().component().equals(component))
           .map(task -> new StepAdmission.Run(id, task))
           .orElseThrow(
@@ -261,38 +278,53 @@ public final class StepPorts {
 
     @Override
     public List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun) {
-      return within(
-          run,
-          current -> {
-            StepAdmission.Admitted admitted = admission.admit(current, step, !dryRun);
-            boolean submits =
-                !dryRun
-                    && current.task().state() instanceof TaskState.Running now
-                    && !now.cancelling();
-            return bounded(
-                items.stream()
-                    .gather(
-                        Gatherers.mapConcurrent(
-                            AT_ONCE, item -> start(run, step, admitted, item, submits)))
-                    .toList());
-          });
+      return within(run, current -> start(current, step, items, dryRun, items.size()));
     }
 
-    private Status start(
-        TaskId run, Step step, StepAdmission.Admitted admitted, Item item, boolean submits) {
-      Work work;
-      try {
-        work = admitted.work(step, item).withFiles(ListedFiles.files(item.files()));
-      } catch (IllegalArgumentException e) {
-        return status(Launch.failed(String.valueOf(e.getMessage())), "", false, List.of());
+    @Override
+    public List<Status> startWithin(TaskId run, Step step, List<Item> items, int room) {
+      return within(run, current -> start(current, step, items, false, room));
+    }
+
+    private List<Status> start(
+        StepAdmission.Run run, Step step, List<Item> items, boolean dryRun, int room) {
+      StepAdmission.Admitted admitted = admission.admit(run, step, !dryRun);
+      boolean submits =
+          !dryRun && run.task().state() instanceof TaskState.Running now && !now.cancelling();
+      List<Wanted> wanted = new ArrayList<>();
+      for (Item item : items) {
+        Work work;
+        try {
+          work = admitted.work(step, item).withFiles(ListedFiles.files(item.files()));
+        } catch (IllegalArgumentException e) {
+          if (wanted.isEmpty()) {
+            return List.of(
+                status(Launch.failed(String.valueOf(e.getMessage())), "", false, List.of()));
+          }
+          // The answer ends early, so the next call begins with this item.
+          break;
+        }
+        wanted.add(new Wanted(admitted.key(step, item, work, run.id()), work));
       }
-      Digest key = admitted.key(step, item, work, run);
+      SharedTasks.Asker asker = admitted.asker();
+      List<SharedTasks.Found> found = shared.findAll(asker, wanted, room);
+      IntFunction<SharedTasks.Found> taken =
+          i ->
+              submits
+                  ? shared.obtain(asker, wanted.get(i), found.get(i), run.id())
+                  : shared.allowed(asker, wanted.get(i).work(), found.get(i));
+      return bounded(
+          IntStream.range(0, found.size())
+              .boxed()
+              .gather(
+                  Gatherers.mapConcurrent(AT_ONCE, i -> take(run.id(), step, () -> taken.apply(i))))
+              .toList());
+    }
+
+    private Status take(TaskId run, Step step, Supplier<SharedTasks.Found> taken) {
       SharedTasks.Found found;
       try {
-        found =
-            submits
-                ? shared.obtain(admitted.asker(), key, work, run)
-                : shared.allowed(admitted.asker(), key, work);
+        found = taken.get();
       } catch (ApiException e) {
         return status(Launches.refused(e), "", false, List.of());
       }
@@ -334,17 +366,20 @@ public final class StepPorts {
 
     @Override
     public List<Status> await(TaskId run, List<String> tasks, Duration atMost) {
+      return awaitSeveral(run, tasks, 1, atMost);
+    }
+
+    @Override
+    public List<Status> awaitSeveral(TaskId run, List<String> tasks, int count, Duration atMost) {
       List<CompletableFuture<TaskReply>> ends =
           tasks.stream()
               .map(TaskId::new)
               .filter(task -> TaskOrigin.claimedBy(task) instanceof TaskOrigin.Step)
               .map(task -> waits.endOf(task, ports.context().entities()))
               .toList();
-      CompletableFuture.anyOf(ends.toArray(CompletableFuture[]::new))
-          .handle((_, _) -> true)
-          .completeOnTimeout(
-              false, Math.min(atMost.toMillis(), MAX_WAIT.toMillis()), TimeUnit.MILLISECONDS)
-          .join();
+      if (awaitDone(ends, 1, atMost.toMillis())) {
+        var _ = awaitDone(ends, count, Math.min(atMost.toMillis(), MAX_FURTHER_WAIT.toMillis()));
+      }
       List<TaskReply.Description> ended =
           ends.stream()
               .filter(end -> end.state() == Future.State.SUCCESS)

@@ -23,6 +23,7 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import io.mycelium.node.api.entity.EntityClient;
+import io.mycelium.node.api.reuse.TaskSearch.Wanted;
 import io.mycelium.node.api.task.TaskAdmission;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.StepLinks;
@@ -141,11 +142,16 @@ public final class SharedTasks {
    * @param user the run or item whose erasure also erases the task; null for none
    */
   public Found obtain(Asker asker, Digest key, Work work, @Nullable TaskId user) {
-    NetworkTask body = asker.recipe().task(work);
+    return obtain(asker, new Wanted(key, work), find(asker, key, work), user);
+  }
+
+  /** The same after {@link #findAll} has had this outcome. */
+  public Found obtain(Asker asker, Wanted wanted, Found found, @Nullable TaskId user) {
+    NetworkTask body = asker.recipe().task(wanted.work());
     return search.obtain(
         asker,
-        key,
-        work,
+        wanted,
+        found,
         task -> {
           policy.refusal(task, body, asker.who()).ifPresent(Outcome::orThrow);
           if (user != null && asker.erasable()) {
@@ -166,9 +172,8 @@ public final class SharedTasks {
     }
   }
 
-  /** Like {@link #find}, if the policy lets the asker run the work, whether or not it has run. */
-  public Found allowed(Asker asker, Digest key, Work work) {
-    Found found = find(asker, key, work);
+  /** The found task, if the policy lets the asker run the work, whether or not it has run. */
+  public Found allowed(Asker asker, Work work, Found found) {
     policy
         .refusal(found.task(), asker.recipe().task(work), asker.who())
         .ifPresent(Outcome::orThrow);
@@ -178,6 +183,25 @@ public final class SharedTasks {
   /** See {@link TaskSearch#find}. */
   public Found find(Asker asker, Digest key, Work work) {
     return search.find(asker, key, work);
+  }
+
+  /** See {@link TaskSearch#findAll}. */
+  public List<Found> findAll(Asker asker, List<Wanted> wanted, int room) {
+    return search.findAll(asker, wanted, room, this::areKept);
+  }
+
+  private boolean areKept(List<StoredTask> tasks) {
+    // Only its entity knows whether a task is erased, and the files of a list may be very many.
+    if (tasks.stream().anyMatch(task -> task.isErasable() || ListedFiles.hasList(task.outputs()))) {
+      return false;
+    }
+    try {
+      files.keepAll(
+          TaskFile.contents(tasks.stream().flatMap(task -> task.outputs().stream()).toList()));
+      return true;
+    } catch (FileStoreException _) {
+      return false;
+    }
   }
 
   /** Renews the retention of a successful task's outputs, unless they or the task are gone. */

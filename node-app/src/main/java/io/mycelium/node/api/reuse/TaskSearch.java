@@ -14,6 +14,7 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
+import io.mycelium.api.Steps;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -23,19 +24,31 @@ import io.mycelium.node.api.reuse.SharedTasks.Found;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.persistence.JournalReader;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Counts through the tasks of a key, up to one that can be used or a free id. Calls block. */
 public final class TaskSearch {
+  private static final int CHECKED_AT_ONCE = 8;
+
   private final EntityClient asking;
   private final StoredTasks stored;
   private final ComponentRegistry registry;
   private final Function<StoredTask, Optional<String>> whyGone;
   private volatile @Nullable RanReleases releases;
+
+  /** Work with its key. */
+  public record Wanted(Digest key, Work work) {}
 
   /** A search in this journal; {@code whyGone} says why a task's outputs can't be had. */
   public TaskSearch(
@@ -61,9 +74,18 @@ public final class TaskSearch {
       Work work,
       Consumer<TaskId> admit,
       Consumer<TaskReply.Refused> requireDelay) {
-    NetworkTask body = asker.recipe().task(work);
-    while (true) {
-      Found free = find(asker, key, work);
+    return obtain(asker, new Wanted(key, work), find(asker, key, work), admit, requireDelay);
+  }
+
+  /** The same after a search that has just had this outcome. */
+  Found obtain(
+      Asker asker,
+      Wanted wanted,
+      Found found,
+      Consumer<TaskId> admit,
+      Consumer<TaskReply.Refused> requireDelay) {
+    NetworkTask body = asker.recipe().task(wanted.work());
+    for (Found free = found; ; free = find(asker, wanted.key(), wanted.work())) {
       admit.accept(free.task());
       if (free.launch().status() != Launch.Status.DELAYED) {
         return free;
@@ -95,7 +117,47 @@ public final class TaskSearch {
    * one that no rerun has replaced.
    */
   Found find(Asker asker, Digest key, Work work) {
-    List<Optional<StoredTask>> tasks = tasksOf(key);
+    return choose(asker, new Wanted(key, work), tasksOf(List.of(key)).getFirst(), whyGone);
+  }
+
+  /**
+   * Like {@link #find} for the first of many items, with a few reads of the journal for all. The
+   * answer ends once it has {@code room} items that have not succeeded.
+   *
+   * @param areKept renews the outputs of succeeded tasks together; false if any may be gone
+   */
+  List<Found> findAll(
+      Asker asker, List<Wanted> wanted, int room, Predicate<List<StoredTask>> areKept) {
+    List<List<Optional<StoredTask>>> tasks = tasksOf(wanted.stream().map(Wanted::key).toList());
+    List<Found> found = new ArrayList<>();
+    List<StoredTask> succeeded = new ArrayList<>();
+    int outputs = 0;
+    for (int i = 0;
+        i < wanted.size() && i - succeeded.size() < room && outputs <= Steps.MAX_PER_CALL;
+        i++) {
+      found.add(choose(asker, wanted.get(i), tasks.get(i), _ -> Optional.empty()));
+      StoredTask task = found.getLast().events();
+      if (task != null && task.hasSucceeded()) {
+        succeeded.add(task);
+        outputs += task.outputs().size();
+      }
+    }
+    if (succeeded.isEmpty() || areKept.test(succeeded)) {
+      return found;
+    }
+    return IntStream.range(0, Math.min(room, found.size()))
+        .boxed()
+        .gather(
+            Gatherers.mapConcurrent(
+                CHECKED_AT_ONCE, i -> choose(asker, wanted.get(i), tasks.get(i), whyGone)))
+        .toList();
+  }
+
+  private Found choose(
+      Asker asker,
+      Wanted wanted,
+      List<Optional<StoredTask>> tasks,
+      Function<StoredTask, Optional<String>> whyGone) {
     int replaced = Reruns.replaced(tasks, asker.who().name());
     String objection = "";
     for (int index = 0; index < tasks.size(); index++) {
@@ -107,10 +169,10 @@ public final class TaskSearch {
         objection = "the earlier task is archived";
       } else if (!own && index < replaced) {
         objection = "the earlier result is replaced";
-      } else if (!own && ReuseDecisions.waitsOtherwise(task, work)) {
+      } else if (!own && ReuseDecisions.waitsOtherwise(task, wanted.work())) {
         objection = "the earlier task waits for another kind of node";
       } else {
-        objection = objection(asker, task, own);
+        objection = objection(asker, task, own, whyGone);
         if (objection.isEmpty()) {
           return own && !task.hasSucceeded()
               ? found(task, true)
@@ -119,21 +181,26 @@ public final class TaskSearch {
         }
       }
     }
-    TaskId free = TaskOrigin.Step.idOf(key, tasks.size() + 1);
+    TaskId free = TaskOrigin.Step.idOf(wanted.key(), tasks.size() + 1);
     return Found.of(free, Launch.Status.DELAYED, objection, false);
   }
 
-  /** The tasks of a key by their number; empty for an archived one. */
-  private List<Optional<StoredTask>> tasksOf(Digest key) {
-    List<Optional<StoredTask>> tasks = new ArrayList<>();
-    while (true) {
-      TaskId id = TaskOrigin.Step.idOf(key, tasks.size() + 1);
-      Optional<StoredTask> task = stored.find(id);
-      if (task.isEmpty() && !stored.isArchived(id)) {
-        return tasks;
+  /** The tasks of each key by their number; empty for an archived one. */
+  private List<List<Optional<StoredTask>>> tasksOf(List<Digest> keys) {
+    Map<Digest, List<Optional<StoredTask>>> tasks = new HashMap<>();
+    keys.forEach(key -> tasks.put(key, new ArrayList<>()));
+    List<Digest> open = keys.stream().distinct().toList();
+    for (int number = 1; !open.isEmpty(); number++) {
+      Map<TaskId, Digest> asked = new LinkedHashMap<>();
+      for (Digest key : open) {
+        asked.put(TaskOrigin.Step.idOf(key, number), key);
       }
-      tasks.add(task);
+      Map<TaskId, Optional<StoredTask>> found = stored.findAll(asked.keySet());
+      asked.keySet().retainAll(found.keySet());
+      asked.forEach((id, key) -> Objects.requireNonNull(tasks.get(key)).add(found.get(id)));
+      open = List.copyOf(asked.values());
     }
+    return keys.stream().map(tasks::get).toList();
   }
 
   /**
@@ -145,7 +212,7 @@ public final class TaskSearch {
     return later.stream()
         .flatMap(Optional::stream)
         .filter(task -> !(onlyOpen && task.state() instanceof TaskState.Ended))
-        .filter(task -> isOwn(asker, task) && objection(asker, task, true).isEmpty())
+        .filter(task -> isOwn(asker, task) && objection(asker, task, true, whyGone).isEmpty())
         .findFirst()
         .map(task -> found(task, true));
   }
@@ -157,7 +224,8 @@ public final class TaskSearch {
         && (!asker.reruns() || Reruns.isMarked(cause));
   }
 
-  private String objection(Asker asker, StoredTask task, boolean own) {
+  private String objection(
+      Asker asker, StoredTask task, boolean own, Function<StoredTask, Optional<String>> whyGone) {
     return ReuseDecisions.objection(task, asker.recipe(), own, releases(), asker.settings())
         .or(() -> whyGone.apply(task))
         .orElse("");

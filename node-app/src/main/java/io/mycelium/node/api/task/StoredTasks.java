@@ -9,7 +9,10 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.persistence.JournalReader;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
@@ -25,11 +28,23 @@ public record StoredTasks(JournalReader journal) {
         });
   }
 
+  /** The tasks with these ids; an archived one is empty, and an absent one is left out. */
+  public Map<TaskId, Optional<StoredTask>> findAll(Collection<TaskId> tasks) {
+    Map<TaskId, Optional<StoredTask>> found = new HashMap<>();
+    for (TaskId task : tasks) {
+      Optional<StoredTask> stored = find(task);
+      if (stored.isPresent() || isArchived(task)) {
+        found.put(task, stored);
+      }
+    }
+    return found;
+  }
+
   public boolean isArchived(TaskId task) {
     return EntityClient.reading(() -> journal.stub(entityOf(task))).isPresent();
   }
 
-  private static String entityOf(TaskId task) {
+  static String entityOf(TaskId task) {
     return PersistenceId.of(TaskActor.KEY.name(), task.value()).id();
   }
 

@@ -32,6 +32,7 @@ import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.node.api.task.RecentTasks;
 import io.mycelium.node.api.task.TaskBodies;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,45 @@ final class TaskSearchTest {
       assertThat(taken.apply(JOB.who()))
           .as("a replaced result does not come back")
           .isEqualTo(TaskOrigin.Step.idOf(KEY, 4));
+    }
+  }
+
+  @Test
+  void group_endsWhenItsRoomIsUsed_andTakesNoTaskWhoseOutputsAreGone(
+      @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      TaskSearch search =
+          new TaskSearch(
+              new NoEntities(), h2.store().reader(), published(bundles), _ -> Optional.of("gone"));
+      TaskId done = succeed(log, start(log, 1, JOB));
+      Digest other = Digest.of(new byte[1]);
+      TaskId free = TaskOrigin.Step.idOf(other, 1);
+      List<TaskSearch.Wanted> wanted =
+          Stream.of(KEY, KEY, other, KEY, other, KEY)
+              .map(key -> new TaskSearch.Wanted(key, BODY.work()))
+              .toList();
+
+      assertThat(search.findAll(JOB, wanted, 2, kept -> kept.size() == 3))
+          .map(SharedTasks.Found::task)
+          .containsExactly(done, done, free, done, free);
+      TaskId again = TaskOrigin.Step.idOf(KEY, 2);
+      assertThat(search.findAll(JOB, wanted, 2, _ -> false))
+          .map(SharedTasks.Found::task)
+          .containsExactly(again, again);
+    }
+  }
+
+  @Test
+  void recentTask_hasEachNewEvent(@TempDir Path journal, @TempDir Path node) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      RecentTasks recent = new RecentTasks(h2.store().reader());
+      assertThat(recent.find(TaskOrigin.Step.idOf(KEY, 1))).isEmpty();
+      TaskId task = start(log, 1, JOB);
+
+      assertThat(recent.find(task)).containsSame(recent.find(task).orElseThrow());
+      assertThat(recent.find(succeed(log, task)).orElseThrow().hasSucceeded()).isTrue();
     }
   }
 
