@@ -1,5 +1,6 @@
 package io.mycelium.cli;
 
+import io.mycelium.api.ComponentId;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.audit.AuditWitnessCommand;
 import io.mycelium.cli.autostart.AutostartCommand;
@@ -221,8 +222,8 @@ public final class RootCommand extends BaseCommand {
     if (alone.isPresent()) {
       return alone.get();
     }
-    boolean isBundled = BundledExtensions.ownerOf(verb).isPresent();
-    List<CommandLine> further = isBundled ? List.of() : more.get();
+    Optional<ComponentId> bundled = BundledExtensions.namedBy(verb);
+    List<CommandLine> further = bundled.isPresent() ? List.of() : more.get();
     boolean isCompletion = verb.equals("generate-completion");
     boolean isHelp =
         verb.isEmpty() || isCompletion || Stream.of(arguments).anyMatch(HELP::contains);
@@ -234,7 +235,9 @@ public final class RootCommand extends BaseCommand {
     DeclaredVerbs declared =
         isHelp
             ? DeclaredVerbs.ofPrompt(fleetOf(arguments))
-            : verb.startsWith("-") ? DeclaredVerbs.bundled() : DeclaredVerbs.of(fleetOf(arguments));
+            : verb.startsWith("-")
+                ? DeclaredVerbs.bundled()
+                : DeclaredVerbs.of(fleetOf(arguments), bundled.orElse(null));
     CommandLine line = withDeclared(commandLine(keys, List.of(), ""), declared.only(verb));
     if (line.getSubcommands().containsKey(verb) && !isCompletion) {
       return line;

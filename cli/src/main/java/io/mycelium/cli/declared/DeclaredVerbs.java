@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
@@ -38,13 +39,20 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
     return new DeclaredVerbs(BundledExtensions.all(), Optional.empty());
   }
 
-  /** The extensions of a fleet, and the installation's for components that it has not published. */
-  public static DeclaredVerbs of(FleetOptions fleet) {
+  /**
+   * The extensions of a fleet, and the installation's for components that it has not published.
+   *
+   * @param wanted the only component whose extension is parsed; null for all
+   */
+  public static DeclaredVerbs of(FleetOptions fleet, @Nullable ComponentId wanted) {
     try {
       Map<String, Extension> all = new TreeMap<>();
-      BundledExtensions.all().forEach(each -> all.put(each.component().value(), each));
+      (wanted == null ? BundledExtensions.all().stream() : BundledExtensions.of(wanted).stream())
+          .forEach(each -> all.put(each.component().value(), each));
       for (JsonNode item : Answers.items(fleet.client().json(ExtensionsApi.LIST_EXTENSIONS.at()))) {
-        read(item).ifPresent(each -> all.put(each.component().value(), each));
+        if (wanted == null || wanted.value().equals(Answers.name(item))) {
+          read(item).ifPresent(each -> all.put(each.component().value(), each));
+        }
       }
       return new DeclaredVerbs(List.copyOf(all.values()), Optional.empty());
     } catch (WardenException e) {
@@ -62,7 +70,7 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
   /** The same for help, which a silent fleet must not hold up. */
   public static DeclaredVerbs ofPrompt(FleetOptions fleet) {
     return CompletableFuture.supplyAsync(
-            () -> of(fleet), work -> Thread.ofPlatform().daemon().start(work))
+            () -> of(fleet, null), work -> Thread.ofPlatform().daemon().start(work))
         .completeOnTimeout(
             failed(new RefusedException("the fleet does not answer")),
             PATIENCE.toMillis(),

@@ -49,6 +49,7 @@ final class Interpreter {
 
   private @Nullable Current current;
   private @Nullable ImageFile opened;
+  private @Nullable TaskId submitted;
   private @Nullable Task ended;
   private @Nullable Path outputFolder;
 
@@ -98,9 +99,12 @@ final class Interpreter {
   private Optional<String> act(Step.Action action) throws InterruptedException {
     switch (action) {
       case Step.Run run -> scope.with(run.as(), run.paged() ? pages(run) : tasks.run(run, scope));
-      case Step.Submit submit -> scope.with("task", tasks.submit(submit, scope).value());
+      case Step.Submit submit -> {
+        submitted = tasks.submit(submit, scope);
+        scope.with("task", submitted.value());
+      }
       case Step.Publish publish -> publish(publish);
-      case Step.Progress(String task) -> follow(tasks.own(scope.text(task)));
+      case Step.Progress(String task) -> follow(own(scope.text(task)));
       case Step.Fetch(String option) -> {
         if (ended == null) {
           throw faulty("has no step 'progress' before 'fetch'");
@@ -168,6 +172,11 @@ final class Interpreter {
       }
       published.forEach(releases()::requireChosen);
     }
+  }
+
+  /** The search for a typed id lists the fleet's tasks. */
+  private TaskId own(String typed) {
+    return submitted != null && submitted.value().equals(typed) ? submitted : tasks.own(typed);
   }
 
   private void follow(TaskId id) {

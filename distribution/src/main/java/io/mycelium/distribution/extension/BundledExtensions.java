@@ -70,6 +70,12 @@ public final class BundledExtensions {
     return Optional.ofNullable(VERBS.get(verb));
   }
 
+  /** The first-party component that has this verb or name. */
+  public static Optional<ComponentId> namedBy(String verb) {
+    return ownerOf(verb)
+        .or(() -> COMPONENTS.stream().filter(is -> is.value().equals(verb)).findAny());
+  }
+
   /** The operation that checks the input of another one without running it, if there is one. */
   public static Optional<String> checkOf(String component, String operation) {
     return Optional.of("check")

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -76,9 +77,8 @@ public final class Json {
 
   /** Parses JSON that the source code holds; empty text is the missing node. */
   public static JsonNode literal(String json) {
-    return readObject(
-            ("{" + (json.isEmpty() ? "" : "\"v\":" + json) + "}").getBytes(StandardCharsets.UTF_8),
-            json)
-        .path("v");
+    return json.isEmpty()
+        ? MissingNode.getInstance()
+        : readObject(("{\"v\":" + json + "}").getBytes(StandardCharsets.UTF_8), json).path("v");
   }
 }
