@@ -25,6 +25,7 @@ import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.persistence.JournalReader;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Counts through the tasks of a key, up to one that can be used or a free id. Calls block. */
@@ -129,28 +131,41 @@ public final class TaskSearch {
   List<Found> findAll(
       Asker asker, List<Wanted> wanted, int room, Predicate<List<StoredTask>> areKept) {
     List<List<Optional<StoredTask>>> tasks = tasksOf(wanted.stream().map(Wanted::key).toList());
-    List<Found> found = new ArrayList<>();
-    List<StoredTask> succeeded = new ArrayList<>();
-    int outputs = 0;
-    for (int i = 0;
-        i < wanted.size() && i - succeeded.size() < room && outputs <= Steps.MAX_PER_CALL;
-        i++) {
-      found.add(choose(asker, wanted.get(i), tasks.get(i), _ -> Optional.empty()));
-      StoredTask task = found.getLast().events();
-      if (task != null && task.hasSucceeded()) {
-        succeeded.add(task);
-        outputs += task.outputs().size();
-      }
-    }
+    List<Found> hoped =
+        first(
+            IntStream.range(0, wanted.size())
+                .mapToObj(i -> choose(asker, wanted.get(i), tasks.get(i), _ -> Optional.empty())),
+            room);
+    List<StoredTask> succeeded = hoped.stream().flatMap(is -> success(is).stream()).toList();
     if (succeeded.isEmpty() || areKept.test(succeeded)) {
-      return found;
+      return hoped;
     }
-    return IntStream.range(0, Math.min(room, found.size()))
-        .boxed()
-        .gather(
-            Gatherers.mapConcurrent(
-                CHECKED_AT_ONCE, i -> choose(asker, wanted.get(i), tasks.get(i), whyGone)))
-        .toList();
+    List<Found> checked =
+        IntStream.range(0, hoped.size())
+            .boxed()
+            .gather(
+                Gatherers.mapConcurrent(
+                    CHECKED_AT_ONCE, i -> choose(asker, wanted.get(i), tasks.get(i), whyGone)))
+            .toList();
+    return first(checked.stream(), room);
+  }
+
+  /** The first outcomes, until {@code room} have not succeeded or their outputs fill an answer. */
+  private static List<Found> first(Stream<Found> all, int room) {
+    List<Found> found = new ArrayList<>();
+    Iterator<Found> rest = all.iterator();
+    for (int left = room, outputs = 0;
+        left > 0 && outputs <= Steps.MAX_PER_CALL && rest.hasNext(); ) {
+      found.add(rest.next());
+      Optional<StoredTask> task = success(found.getLast());
+      left -= task.isPresent() ? 0 : 1;
+      outputs += task.map(is -> is.outputs().size()).orElse(0);
+    }
+    return found;
+  }
+
+  private static Optional<StoredTask> success(Found found) {
+    return Optional.ofNullable(found.events()).filter(StoredTask::hasSucceeded);
   }
 
   private Found choose(
