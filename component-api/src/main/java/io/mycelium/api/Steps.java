@@ -187,14 +187,6 @@ public interface Steps {
   List<Status> await(TaskId run, List<String> tasks, Duration atMost);
 
   /**
-   * Like {@link #await}, but after the first end it waits a moment longer, or until {@code count}
-   * tasks have ended. Short tasks so need fewer calls. Since API 0.1.3.
-   */
-  default List<Status> awaitSeveral(TaskId run, List<String> tasks, int count, Duration atMost) {
-    return await(run, tasks, atMost);
-  }
-
-  /**
    * Adds to the run's record in the event log, from which its progress and its history are shown.
    */
   void record(TaskId run, long attempt, List<Progress> steps);

@@ -210,26 +210,11 @@ final class Runner {
     if (!open.isEmpty()) {
       boolean canStart =
           steps.values().stream().anyMatch(step -> step.room() > 0 && step.hasWaiting());
-      await(
-          open,
-          waits && !canStart ? spare() : 1,
-          advanced && canStart ? Duration.ZERO : RECORD_EVERY);
+      await(open, advanced && canStart ? Duration.ZERO : RECORD_EVERY);
     } else if (waits && !advanced) {
       fleet.pause();
     }
     return advanced || waits || !open.isEmpty();
-  }
-
-  /**
-   * How many tasks may end before the next ones start, while the processors stay busy. Unless a
-   * step has its own limit, at least two are open for each.
-   */
-  private int spare() {
-    return steps.values().stream()
-        .filter(StepRun::hasWaiting)
-        .mapToInt(step -> step.step.parallel() == 0 ? Math.max(1, step.open.size() / 3) : 1)
-        .min()
-        .orElse(1);
   }
 
   private void fail(StepRun step, TaskFailedException why) {
@@ -341,10 +326,9 @@ final class Runner {
         .filter(reason -> !reason.isEmpty());
   }
 
-  private void await(List<String> open, int count, Duration atMost) {
+  private void await(List<String> open, Duration atMost) {
     List<String> asked = open.subList(0, Math.min(open.size(), Steps.MAX_PER_CALL));
-    for (Steps.Status status :
-        fleet.ask((port, run) -> port.awaitSeveral(run, asked, count, atMost))) {
+    for (Steps.Status status : fleet.ask((port, run) -> port.await(run, asked, atMost))) {
       boolean own = ownOpen.remove(status.task());
       for (StepRun step : steps.values()) {
         for (Steps.Item item :

@@ -52,7 +52,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -64,7 +63,6 @@ public final class StepPorts {
   private static final int AT_ONCE = 8;
   private static final int MAX_CONTENT_BYTES = 512 << 10;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-  private static final Duration MAX_FURTHER_WAIT = Duration.ofMillis(100);
 
   private final KindPorts ports;
   private final SharedTasks shared;
@@ -146,18 +144,6 @@ public final class StepPorts {
       }
     }
     return List.copyOf(all.subList(0, count));
-  }
-
-  /** Returns whether so many of the futures were done in time. */
-  private static boolean awaitDone(List<? extends CompletableFuture<?>> all, int count, long ms) {
-    CompletableFuture<Boolean> enough = new CompletableFuture<>();
-    AtomicInteger done = new AtomicInteger();
-    for (CompletableFuture<?> each : all) {
-      var _ = each.handle((_, _) -> done.incrementAndGet() >= count && enough.complete(true));
-    }
-    return enough
-        .completeOnTimeout(false, Math.min(ms, MAX_WAIT.toMillis()), TimeUnit.MILLISECONDS)
-        .join();
   }
 
   private static Steps.Status status(Launch launch, String task, boolean own, List<Entry> outputs) {
@@ -366,20 +352,17 @@ public final class StepPorts {
 
     @Override
     public List<Status> await(TaskId run, List<String> tasks, Duration atMost) {
-      return awaitSeveral(run, tasks, 1, atMost);
-    }
-
-    @Override
-    public List<Status> awaitSeveral(TaskId run, List<String> tasks, int count, Duration atMost) {
       List<CompletableFuture<TaskReply>> ends =
           tasks.stream()
               .map(TaskId::new)
               .filter(task -> TaskOrigin.claimedBy(task) instanceof TaskOrigin.Step)
               .map(task -> waits.endOf(task, ports.context().entities()))
               .toList();
-      if (awaitDone(ends, 1, atMost.toMillis())) {
-        var _ = awaitDone(ends, count, Math.min(atMost.toMillis(), MAX_FURTHER_WAIT.toMillis()));
-      }
+      CompletableFuture.anyOf(ends.toArray(CompletableFuture[]::new))
+          .handle((_, _) -> true)
+          .completeOnTimeout(
+              false, Math.min(atMost.toMillis(), MAX_WAIT.toMillis()), TimeUnit.MILLISECONDS)
+          .join();
       List<TaskReply.Description> ended =
           ends.stream()
               .filter(end -> end.state() == Future.State.SUCCESS)
