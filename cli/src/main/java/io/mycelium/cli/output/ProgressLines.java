@@ -19,10 +19,10 @@ public final class ProgressLines implements Consumer<String> {
 
   /**
    * Does long work, and prints its status after the prefix once a second. Each status also checks
-   * the {@link HeapGrowth}.
+   * the {@link HeapGarbage}.
    */
   public static <T> T during(PrintWriter err, String prefix, Function<Consumer<String>, T> work) {
-    HeapGrowth heap = HeapGrowth.ofProcess();
+    HeapGarbage heap = HeapGarbage.ofProcess();
     return Ticker.during(
         status -> work.apply(status.andThen(_ -> heap.check())), new ProgressLines(err, prefix));
   }
