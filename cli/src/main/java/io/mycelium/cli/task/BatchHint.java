@@ -7,6 +7,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -15,7 +16,11 @@ import java.util.stream.Stream;
 /** Suggests {@code --batch} after a job whose programs took little longer than their starts. */
 final class BatchHint {
   private static final int MIN_ITEMS = 100;
-  private static final long MAX_MEDIAN_MS = 100;
+
+  /** Several items share each processor, so only the shortest time is near a program's own. */
+  private static final long MAX_SHORTEST_MS = 100;
+
+  private static final long MAX_MEDIAN_MS = 500;
   private static final int SAMPLED = 15;
   private static final int MAX_SUGGESTED = 100;
 
@@ -35,7 +40,9 @@ final class BatchHint {
         .sorted()
         .skip(durationsMs.size() / 2)
         .findFirst()
-        .filter(medianMs -> medianMs <= MAX_MEDIAN_MS)
+        .filter(
+            medianMs ->
+                medianMs <= MAX_MEDIAN_MS && Collections.min(durationsMs) <= MAX_SHORTEST_MS)
         .map(
             medianMs ->
                 "An item's program took only about %d ms. For a faster job, in which items share a sandbox, add --batch %d."
