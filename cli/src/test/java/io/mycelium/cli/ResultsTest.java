@@ -320,13 +320,26 @@ final class ResultsTest {
     assertThat(runItems(200, 12, "")).contains("--batch 12.");
     assertThat(
             List.of(
-                runItems(2_000, 500, ""),
+                runItems(2_000, 200, ""),
                 runItems(99, 12, ""),
                 runItems(2_000, 12, " --batch 1"),
                 runItems(2_000, 12, " --reuse"),
                 runItems(2_000, 12, " --option on-cut-off=10min"),
                 runItems(2_000, 12, " -o json")))
         .noneMatch(text -> text.contains("--batch"));
+  }
+
+  @Test
+  void job_whoseOpenItemsAllWait_hasNotEnded() throws IOException {
+    job("waiting");
+    Map<String, ?> facts =
+        Map.of("job", "j", "state", "running", "items", 1, "waiting", 1, "reason", "no node fits");
+    answers.put("/v1/jobs", resource("j", facts));
+    answers.put("/v1/jobs/j", resource("j", facts));
+
+    assertThat(said(1, runJob().replace(" --job j", "") + " --timeout 0"))
+        .contains("has not ended", "Job j goes on")
+        .doesNotContain("job retry");
   }
 
   /** The output of a new job whose programs each take this long. */

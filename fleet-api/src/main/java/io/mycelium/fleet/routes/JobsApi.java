@@ -311,9 +311,9 @@ public final class JobsApi {
           submitted, principal, reason, failures, null, null, null);
     }
 
-    /** Whether no item is open. */
+    /** Whether no item is open. Open items that all wait for a node do not count as running. */
     public boolean hasEnded() {
-      return running == 0;
+      return running == 0 && !state.equals("running") && !state.equals("cancelling");
     }
 
     /** Whether every item has succeeded. */
