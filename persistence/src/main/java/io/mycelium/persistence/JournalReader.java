@@ -2,6 +2,7 @@ package io.mycelium.persistence;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.StoredSnapshot;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,6 +44,11 @@ public interface JournalReader extends AutoCloseable {
 
   /** The stub of an archived entity. Such an entity has no rows and is in no list of ids. */
   Optional<Stub> stub(String persistenceId);
+
+  /** Those of these entities that have a {@link #stub}. */
+  default List<String> archivedAmong(List<String> persistenceIds) {
+    return persistenceIds.stream().filter(id -> stub(id).isPresent()).toList();
+  }
 
   /** The stubs of the entities with this id prefix, sorted by id, those after {@code after}. */
   List<Stub> stubs(String prefix, String after, int limit);
@@ -86,6 +92,13 @@ public interface JournalReader extends AutoCloseable {
         next = row.sequenceNr() + 1;
       }
     } while (rows.size() == page);
+  }
+
+  /** All rows of a few short entities, each entity's in order. Fails as {@link #forEach} does. */
+  default List<StoredRow> eventsOfAll(List<String> persistenceIds) {
+    List<StoredRow> rows = new ArrayList<>();
+    persistenceIds.forEach(id -> forEach(id, 1, rows::add));
+    return rows;
   }
 
   /** The envelopes of one entity, both ends included, at most {@code limit}. */

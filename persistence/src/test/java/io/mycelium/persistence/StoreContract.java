@@ -311,6 +311,23 @@ public abstract class StoreContract extends JournalContract {
   }
 
   @Test
+  void groupOfEntities_isReadAsEachWouldBe() {
+    append(prefix + "b", 1, 2, Openness.UNCHANGED);
+    append(id, 1, 3, Openness.CLOSED);
+    append(prefix + "c", 1, 1, Openness.CLOSED);
+    append(prefix + "unasked", 1, 1, Openness.UNCHANGED);
+    assertThat(store().events().archive(new Stub(prefix + "c", 1, new byte[] {7}))).isTrue();
+    List<String> asked = List.of(id, prefix + "b", prefix + "c", prefix + "absent");
+    JournalReader reader = store().reader();
+
+    assertThat(reader.eventsOfAll(asked))
+        .hasSize(5)
+        .containsSubsequence(reader.events(id, 1, 3, 3))
+        .containsSubsequence(reader.events(prefix + "b", 1, 2, 2));
+    assertThat(reader.archivedAmong(asked)).containsExactly(prefix + "c");
+  }
+
+  @Test
   void archive_ofAClosedEntity_leavesOnlyItsStubAndKeepsItsIdTaken() {
     append(id, 1, 3, Openness.CLOSED);
     append(prefix + "b", 1, 1, Openness.UNCHANGED);

@@ -11,10 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** Reads a journal in Cassandra. Closing it closes its connection. */
 public final class CassandraReader implements JournalReader {
+  private static final int ENTITIES_AT_ONCE = 8;
+
   private final Cql cql;
   private final EventTable events;
   private final FeedReader feed;
@@ -76,6 +79,26 @@ public final class CassandraReader implements JournalReader {
   @Override
   public Optional<Stub> stub(String persistenceId) {
     return read(1, () -> Cql.await(events.stub(persistenceId)));
+  }
+
+  @Override
+  public List<String> archivedAmong(List<String> persistenceIds) {
+    return read(1, () -> Cql.await(Cql.all(persistenceIds.stream().map(events::stub).toList())))
+        .stream()
+        .flatMap(Optional::stream)
+        .map(Stub::persistenceId)
+        .toList();
+  }
+
+  /** Each entity is a partition, so several are read at a time. */
+  @Override
+  public List<StoredRow> eventsOfAll(List<String> persistenceIds) {
+    return persistenceIds.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                ENTITIES_AT_ONCE, id -> JournalReader.super.eventsOfAll(List.of(id))))
+        .flatMap(List::stream)
+        .toList();
   }
 
   @Override

@@ -18,6 +18,11 @@ final class EventTable {
           + COLUMNS
           + " FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ? AND SEQUENCE_NR BETWEEN ? AND ?"
           + " ORDER BY PERSISTENCE_ID, SEQUENCE_NR LIMIT ?";
+  private static final String OF_ENTITIES =
+      "SELECT "
+          + COLUMNS
+          + " FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ANY(?)"
+          + " ORDER BY PERSISTENCE_ID, SEQUENCE_NR LIMIT ?";
   private static final String IN_ORDER =
       "SELECT "
           + COLUMNS
@@ -62,6 +67,11 @@ final class EventTable {
     select.setLong(3, to);
     select.setInt(4, limit);
     return rows(select);
+  }
+
+  static List<StoredRow> ofEntities(JournalSession session, List<String> ids, int limit)
+      throws SQLException {
+    return rows(session.bound(OF_ENTITIES, ids.toArray(String[]::new), limit));
   }
 
   static List<StoredRow> inOrder(JournalSession session, long after, String idPrefix, int limit)

@@ -8,7 +8,9 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
@@ -28,6 +30,27 @@ public class SqlReader implements JournalReader {
     return read(
         "read " + persistenceId,
         session -> EventTable.ofEntity(session, persistenceId, from, to, limit));
+  }
+
+  @Override
+  public List<StoredRow> eventsOfAll(List<String> persistenceIds) {
+    List<StoredRow> rows =
+        read("read entities", session -> EventTable.ofEntities(session, persistenceIds, MAX_LIMIT));
+    Map<String, Long> counts = new HashMap<>();
+    boolean isWhole =
+        rows.size() < MAX_LIMIT
+            && rows.stream()
+                .allMatch(
+                    row -> row.sequenceNr() == counts.merge(row.persistenceId(), 1L, Long::sum));
+    return isWhole ? rows : JournalReader.super.eventsOfAll(persistenceIds);
+  }
+
+  @Override
+  public List<String> archivedAmong(List<String> persistenceIds) {
+    return read("read archived entities", session -> StubTable.findAll(session, persistenceIds))
+        .stream()
+        .map(Stub::persistenceId)
+        .toList();
   }
 
   @Override

@@ -28,6 +28,11 @@ final class StubTable {
     return stubs(select).stream().findFirst();
   }
 
+  static List<Stub> findAll(JournalSession session, List<String> ids) throws SQLException {
+    Object array = ids.toArray(String[]::new);
+    return stubs(session.bound(SELECT + " WHERE PERSISTENCE_ID = ANY(?)", array));
+  }
+
   static List<Stub> list(JournalSession session, String prefix, String after, int limit)
       throws SQLException {
     return stubs(EventTable.idPage(session, SELECT, prefix, after, limit));

@@ -8,12 +8,15 @@ import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /** Reads tasks from the journal, without starting their entities. Calls block. */
@@ -30,12 +33,20 @@ public record StoredTasks(JournalReader journal) {
 
   /** The tasks with these ids; an archived one is empty, and an absent one is left out. */
   public Map<TaskId, Optional<StoredTask>> findAll(Collection<TaskId> tasks) {
+    Map<String, TaskId> asked = new LinkedHashMap<>();
+    tasks.forEach(task -> asked.put(entityOf(task), task));
     Map<TaskId, Optional<StoredTask>> found = new HashMap<>();
-    for (TaskId task : tasks) {
-      Optional<StoredTask> stored = find(task);
-      if (stored.isPresent() || isArchived(task)) {
-        found.put(task, stored);
-      }
+    EntityClient.reading(() -> journal.eventsOfAll(List.copyOf(asked.keySet()))).stream()
+        .map(StoredRow::envelope)
+        .collect(Collectors.groupingBy(Envelope::persistenceId))
+        .forEach(
+            (entity, events) ->
+                StoredTask.of(events)
+                    .ifPresent(task -> found.put(asked.remove(entity), Optional.of(task))));
+    // INVARIANT: after the events, since a stub may take their place meanwhile.
+    if (!asked.isEmpty()) {
+      EntityClient.reading(() -> journal.archivedAmong(List.copyOf(asked.keySet())))
+          .forEach(entity -> found.put(asked.get(entity), Optional.empty()));
     }
     return found;
   }
