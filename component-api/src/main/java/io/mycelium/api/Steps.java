@@ -171,6 +171,15 @@ public interface Steps {
   List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun);
 
   /**
+   * Like {@link #start} outside of a dry run, but the answer ends once it has {@code room} items
+   * that have not succeeded. So one call can find the earlier work of many items, and still submits
+   * few. Since API 0.1.3.
+   */
+  default List<Status> startWithin(TaskId run, Step step, List<Item> items, int room) {
+    return start(run, step, items.subList(0, Math.min(room, items.size())), false);
+  }
+
+  /**
    * Waits until one of these tasks has ended, and returns some that have, each as not the run's
    * own. Unless {@link #start} has said that it is, ask that again: it checks whether the task may
    * be reused.

@@ -30,6 +30,9 @@ final class Runner {
   private static final Duration RECORD_EVERY = Duration.ofSeconds(1);
   private static final int MAX_STARTED_AT_ONCE = 100;
 
+  /** After a call that has found earlier work, the next asks for this many times as much. */
+  private static final int LOOK_AHEAD_FACTOR = 4;
+
   /** With one more item's, the arguments of a call stay below the limit of its size. */
   private static final int MAX_ARGUMENT_CHARACTERS = 50_000;
 
@@ -221,24 +224,24 @@ final class Runner {
 
   /** Returns whether an item has got further. */
   private boolean start(StepRun step) {
-    List<Steps.Item> next = new ArrayList<>();
-    int files = 0;
-    int characters = 0;
-    for (Steps.Item item : step.waiting) {
-      if (next.size() >= Math.min(step.room(), MAX_STARTED_AT_ONCE)
-          || characters >= MAX_ARGUMENT_CHARACTERS
-          || files >= Steps.MAX_PER_CALL - FileNames.MAX_FILES) {
-        break;
-      }
-      next.add(step.whole(item, fleet));
-      files += next.getLast().files().size();
-      characters += item.arguments().toString().length();
-    }
+    int room = step.room();
+    List<Steps.Item> next =
+        next(step, room <= 0 ? 0 : Math.min(room + step.lookAhead, MAX_STARTED_AT_ONCE));
     if (next.isEmpty()) {
       return false;
     }
     List<Steps.Status> statuses =
-        fleet.ask((port, run) -> port.start(run, step.work(), next, dryRun));
+        fleet.ask(
+            (port, run) ->
+                dryRun
+                    ? port.start(run, step.work(), next, true)
+                    : port.startWithin(run, step.work(), next, room));
+    step.lookAhead =
+        LOOK_AHEAD_FACTOR
+            * (int)
+                statuses.stream()
+                    .filter(is -> dryRun || is.state() == Steps.State.SUCCEEDED)
+                    .count();
     step.delay = "";
     int delayed = 0;
     for (Steps.Status status : statuses) {
@@ -252,6 +255,24 @@ final class Runner {
       }
     }
     return delayed < statuses.size();
+  }
+
+  /** The first waiting items, as many as fit into a call. */
+  private List<Steps.Item> next(StepRun step, int most) {
+    List<Steps.Item> next = new ArrayList<>();
+    int files = 0;
+    int characters = 0;
+    for (Steps.Item item : step.waiting) {
+      if (next.size() >= most
+          || characters >= MAX_ARGUMENT_CHARACTERS
+          || files >= Steps.MAX_PER_CALL - FileNames.MAX_FILES) {
+        break;
+      }
+      next.add(step.whole(item, fleet));
+      files += next.getLast().files().size();
+      characters += item.arguments().toString().length();
+    }
+    return next;
   }
 
   private void started(StepRun step, Steps.Item item, Steps.Status status) {
