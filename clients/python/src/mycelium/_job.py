@@ -247,6 +247,7 @@ class Job:
 
 
 def _counts(facts: Json) -> str:
-    others = [f", {facts[state]} {state}" for state in ("failed", "running") if facts[state]]
+    names = {"failed": "failed", "running": "waiting" if facts.get("unplaced") else "running"}
+    others = [f", {facts[state]} {name}" for state, name in names.items() if facts[state]]
     reason = f" ({facts['reason']})" if facts.get("reason") else ""
     return f"{facts['succeeded']} of {facts['items']} succeeded{''.join(others)}{reason}"

@@ -333,12 +333,12 @@ final class ResultsTest {
   void job_whoseOpenItemsAllWait_hasNotEnded() throws IOException {
     job("waiting");
     Map<String, ?> facts =
-        Map.of("job", "j", "state", "running", "items", 1, "waiting", 1, "reason", "no node fits");
+        Map.of("job", "j", "state", "running", "items", 1, "running", 1, "unplaced", true);
     answers.put("/v1/jobs", resource("j", facts));
     answers.put("/v1/jobs/j", resource("j", facts));
 
     assertThat(said(1, runJob().replace(" --job j", "") + " --timeout 0"))
-        .contains("has not ended", "Job j goes on")
+        .contains("has not ended", "Job j goes on", "1 waiting")
         .doesNotContain("job retry");
   }
 

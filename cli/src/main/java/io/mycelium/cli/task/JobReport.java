@@ -300,10 +300,9 @@ final class JobReport {
             ? ""
             : " (%d ran, %d reused)".formatted(job.succeeded() - job.reused(), job.reused()))
         + count(job.failed(), "failed")
-        + count(job.running(), "running")
-        + count(
-            job.waiting(),
-            job.running() == 0 && !job.reason().isEmpty() ? "waiting" : "not started")
+        + (Boolean.TRUE.equals(job.unplaced())
+            ? count(job.running() + job.waiting(), "waiting")
+            : count(job.running(), "running") + count(job.waiting(), "not started"))
         + (job.reason().isEmpty() ? "" : "; " + line(job.reason()));
   }
 

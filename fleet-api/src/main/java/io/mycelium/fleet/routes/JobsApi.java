@@ -264,7 +264,9 @@ public final class JobsApi {
           @Nullable String content,
       @Field(
               "After the job's end, if its results come from different releases, settings or secrets; absent in lists")
-          @Nullable List<String> warnings)
+          @Nullable List<String> warnings,
+      @Field("True if all items that count as running still wait for a node; otherwise absent")
+          @Nullable Boolean unplaced)
       implements ApiRecord {
     /** A job without warnings. */
     public JobFacts(
@@ -287,7 +289,7 @@ public final class JobsApi {
         @Nullable String content) {
       this(
           job, component, operation, state, items, succeeded, failed, running, waiting, parallel,
-          submitted, principal, reason, failures, reused, leftOut, content, null);
+          submitted, principal, reason, failures, reused, leftOut, content, null, null);
     }
 
     /** A job without reuse. */
@@ -311,9 +313,9 @@ public final class JobsApi {
           submitted, principal, reason, failures, null, null, null);
     }
 
-    /** Whether no item is open. Open items that all wait for a node do not count as running. */
+    /** Whether no item is open. */
     public boolean hasEnded() {
-      return running == 0 && !state.equals("running") && !state.equals("cancelling");
+      return running == 0;
     }
 
     /** Whether every item has succeeded. */

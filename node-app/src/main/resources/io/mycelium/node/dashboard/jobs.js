@@ -104,7 +104,7 @@ export function jobView(name) {
   return [
     header(job.job, badge(job.state), whyLink('jobs', job.job), jobActions(job)),
     facts(['Component', componentLink(job.component)], ['Operation', job.operation], ['Progress', progress(job)],
-      ['Running', `${job.running} of at most ${job.parallel}`], ['Submitted', when(job.submitted)],
+      ['Running', `${job.unplaced ? 0 : job.running} of at most ${job.parallel}`], ['Submitted', when(job.submitted)],
       ['Principal', job.principal], ['Reused', job.reused >= 0 && `${count(job.reused)} of ${plural(job.items, 'item')}`],
       ['Reuse does not compare', job['left-out'] && [...job['left-out'], 'its state folder', 'software of the node'].join(', ')],
       ['Reason', named(job.reason)], ['Warnings', job.warnings?.join('. ')]),

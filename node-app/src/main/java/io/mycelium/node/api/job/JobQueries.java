@@ -256,7 +256,8 @@ public record JobQueries(
     Recipe recipe = plan.recipe();
     int succeeded = job.items().succeeded();
     Optional<String> wait = described.delay().isEmpty() ? Optional.empty() : whyNoneRuns(name, job);
-    int running = wait.isPresent() ? 0 : job.items().open().size();
+    // Released clients take a job without running items for ended, so waiting ones count too.
+    int running = job.items().open().size();
     return Resource.of(
         name.value(),
         new JobFacts(
@@ -277,7 +278,8 @@ public record JobQueries(
             recipe == null || failures == null || job.isOpen() ? null : reused(name),
             recipe == null ? null : recipe.leftOut(),
             failures == null ? null : content(plan),
-            failures == null || job.isOpen() ? null : warnings(name, job)));
+            failures == null || job.isOpen() ? null : warnings(name, job),
+            wait.isPresent() ? true : null));
   }
 
   private @Nullable List<String> warnings(JobName name, JobState job) {
