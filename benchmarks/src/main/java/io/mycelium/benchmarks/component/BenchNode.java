@@ -3,6 +3,7 @@ package io.mycelium.benchmarks.component;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.mycelium.benchmarks.measure.Row;
+import io.mycelium.cli.Verbs;
 import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.cli.startup.TemporaryFleet;
@@ -50,6 +51,20 @@ public final class BenchNode {
   /** Signs a prepared component with a new key, and publishes it. */
   public static void publish(TemporaryFleet fleet, String component, Path prepared) {
     publish(verb -> fleet.run(verb.toArray(String[]::new)), fleet.file(""), component, prepared);
+  }
+
+  /** Publishes the checkout's component {@code empty} on the fleet in {@code data}. */
+  public static void publishEmpty(Supplier<CommandLine> program, Path data, Path home)
+      throws IOException {
+    Verbs verbs = new Verbs(program, data);
+    Consumer<List<String>> run =
+        verb -> {
+          Verbs.Ended ended = verbs.execute(verb);
+          if (ended.code() != 0) {
+            throw new RunFailedException(ended.toString());
+          }
+        };
+    publish(run, data.resolveSibling(""), EmptyBundle.COMPONENT, EmptyBundle.in(home).folder());
   }
 
   /** Publishes on any fleet; the key and the bundle are written to the folder {@code work}. */

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The resources that a process has used so far, as Linux reports them.
@@ -23,6 +25,7 @@ public record ProcessUsage(
     double writtenBytes,
     double storedBytes) {
   private static final int KIB = 1024;
+  private static final Duration PEAK_POLL = Duration.ofMillis(50);
 
   /** The mean of these processes. */
   public static ProcessUsage mean(List<Long> pids) throws IOException {
@@ -54,6 +57,27 @@ public record ProcessUsage(
         compiler / count,
         written / count,
         stored / count);
+  }
+
+  /** The most resident memory that a process has had, as last read before its end. */
+  public static CompletableFuture<Double> peakBytes(Process process) {
+    Path status = Path.of("/proc", Long.toString(process.pid()), "status");
+    return CompletableFuture.supplyAsync(
+        () -> {
+          double peak = 0;
+          try {
+            do {
+              peak = KIB * field(status, "VmHWM:");
+            } while (!process.waitFor(PEAK_POLL));
+            return peak;
+          } catch (IOException | RunFailedException ended) {
+            return peak;
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return peak;
+          }
+        },
+        Thread.ofPlatform().daemon()::start);
   }
 
   private static long compilerNanos(Path process) throws IOException {

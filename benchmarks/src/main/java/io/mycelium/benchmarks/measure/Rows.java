@@ -21,6 +21,24 @@ public final class Rows {
     return !rows.isEmpty() && rows.stream().allMatch(Row::holds);
   }
 
+  /**
+   * The rows of this version; then those of the other version that compare it with a baseline; then
+   * the ratio of each figure that both have. Only the first keep their limits.
+   */
+  static List<Row> compared(List<Row> own, List<Row> other) {
+    List<Row> rows = new ArrayList<>(own);
+    other.stream()
+        .filter(row -> row.baseline() != null)
+        .forEach(row -> rows.add(row.forInformation().of("other version")));
+    for (Row row : own) {
+      other.stream()
+          .filter(same -> same.metric().equals(row.metric()) && same.value() > 0)
+          .map(same -> Row.beside(row.bench(), row.metric(), row.unit(), row.value(), same.value()))
+          .forEach(ratio -> rows.add(ratio.of("by the other version")));
+    }
+    return rows;
+  }
+
   /** The form that {@code --json} writes: a list of objects. */
   public static String json(List<Row> rows) {
     try {

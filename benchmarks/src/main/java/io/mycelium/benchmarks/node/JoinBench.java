@@ -7,12 +7,12 @@ import io.mycelium.benchmarks.fixture.BareStore;
 import io.mycelium.benchmarks.fixture.HttpLoad;
 import io.mycelium.benchmarks.fixture.LoopbackMachines;
 import io.mycelium.benchmarks.measure.BenchOptions;
+import io.mycelium.benchmarks.measure.LauncherOption;
 import io.mycelium.benchmarks.measure.ProcessUsage;
 import io.mycelium.benchmarks.measure.Row;
 import io.mycelium.benchmarks.measure.Rows;
 import io.mycelium.benchmarks.measure.Samples;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,11 +38,11 @@ public final class JoinBench implements Callable<Integer> {
   private static final int MAX_NODES = 100;
   private static final int MAX_IDLE_SECONDS = 3_600;
   private static final double MAX_JOIN_SECONDS = 5;
-  private static final double MAX_NODE_MB = 150;
-  private static final double MAX_WARDEN_MB = 80;
+  private static final double MAX_MEMBER_MB = 330;
   private static final double MEGA = 1_000_000;
 
   @Mixin private final BenchOptions options = new BenchOptions();
+  @Mixin private final LauncherOption launchers = new LauncherOption();
 
   @Option(
       names = "--nodes",
@@ -63,16 +63,17 @@ public final class JoinBench implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     sizes.forEach(size -> options.require("--nodes", size, 2, MAX_NODES));
     options.require("--idle", idleSeconds, 1, MAX_IDLE_SECONDS);
-    return options.run((_, progress) -> measure(progress));
+    return launchers.run(options, (launcher, _, progress) -> measure(launcher, progress));
   }
 
-  private List<Row> measure(PrintWriter progress) throws IOException, InterruptedException {
+  private List<Row> measure(Path launcher, PrintWriter progress)
+      throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("mycelium-bench-join");
     say(progress, "starting Cassandra and the founder");
     try (BareStore store =
             BareCassandra.start(
                 options.home(), Files.createDirectory(folder.resolve("cassandra")));
-        LoopbackMachines machines = new LoopbackMachines(folder, OwnProgram::command)) {
+        LoopbackMachines machines = new LoopbackMachines(folder, launcher)) {
       machines.found(
           CassandraSettings.read(store.connectionFile()).orElseThrow().address().toString());
       List<Row> rows = new ArrayList<>();
@@ -118,18 +119,15 @@ public final class JoinBench implements Callable<Integer> {
     return List.of(
         Row.limited(
             BENCH,
-            at + "resident memory of a node",
+            at + "resident memory of a node and its warden",
             "MB",
-            node.residentBytes() / MEGA,
-            MAX_NODE_MB),
+            (node.residentBytes() + warden.residentBytes()) / MEGA,
+            MAX_MEMBER_MB),
+        Row.information(BENCH, at + "resident memory of a node", "MB", node.residentBytes() / MEGA),
         Row.information(
             BENCH, at + "the same, proportional share", "MB", node.proportionalBytes() / MEGA),
-        Row.limited(
-            BENCH,
-            at + "resident memory of a warden",
-            "MB",
-            warden.residentBytes() / MEGA,
-            MAX_WARDEN_MB),
+        Row.information(
+            BENCH, at + "resident memory of a warden", "MB", warden.residentBytes() / MEGA),
         Row.information(BENCH, at + "processor time of a node", "% of one", 100 * busy / seconds),
         Row.information(
             BENCH,

@@ -2,6 +2,7 @@ package io.mycelium.benchmarks.node;
 
 import io.mycelium.benchmarks.fixture.LoopbackMachines;
 import io.mycelium.benchmarks.measure.BenchOptions;
+import io.mycelium.benchmarks.measure.LauncherOption;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.distribution.FileTree;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +31,7 @@ public final class WorkersBench implements Callable<Integer> {
   private static final int MAX_ITEMS = JobsApi.MAX_PAGES * JobsApi.MAX_PAGE_ITEMS;
 
   @Mixin private final BenchOptions options = new BenchOptions();
+  @Mixin private final LauncherOption launchers = new LauncherOption();
 
   @Option(
       names = "--workers",
@@ -72,13 +73,11 @@ public final class WorkersBench implements Callable<Integer> {
     options.require("--workers", workers, WorkersRun.FEW, MAX_WORKERS);
     options.require("--idle", idleSeconds, 1, MAX_IDLE_SECONDS);
     options.require("--items", items, 1, MAX_ITEMS);
-    return options.run(
-        (rounds, progress) -> {
+    return launchers.run(
+        options,
+        (launcher, rounds, progress) -> {
           Path folder = Files.createTempDirectory("mycelium-bench-workers");
-          String launcher = options.home().resolve("mycelium").toString();
-          try (LoopbackMachines machines =
-              new LoopbackMachines(
-                  folder, words -> Stream.concat(Stream.of(launcher), words.stream()).toList())) {
+          try (LoopbackMachines machines = new LoopbackMachines(folder, launcher)) {
             return new WorkersRun(
                     WorkersFounder.start(machines, program, folder, EmptyBundle.in(options.home())),
                     machines,

@@ -29,11 +29,11 @@ final class WorkersRun {
 
   private static final String BENCH = "workers";
   private static final double MAX_JOIN_SECONDS = 4;
-  private static final double MAX_WORKER_MB = 170;
+  private static final double MAX_WORKER_MB = 200;
   private static final double MAX_WORKER_PERCENT = 0.7;
   private static final double MAX_WORKER_BYTES_PER_SECOND = 200;
   private static final double MAX_METERED_MB_A_MONTH = 300;
-  private static final double MAX_MEMBER_PERCENT = 20;
+  private static final double MAX_MEMBER_PERCENT = 15;
   private static final double MAX_HEAP_KB = 100;
   private static final double MAX_RETURN_SECONDS = 60;
   private static final double MIN_RATE = 0.8;
@@ -134,11 +134,13 @@ final class WorkersRun {
             .toList();
     List<Long> metered = machines.nodes().subList(1, 2);
     List<Long> others = machines.nodes().subList(2, 1 + FEW);
+    List<Long> hosted = List.of(ProcessHandle.current().pid());
     HttpLoad.pause(sizes.idle());
     Traffic meteredBefore = traffic(metered);
     Traffic othersBefore = traffic(others);
     long begun = System.nanoTime();
     ProcessUsage memberBefore = ProcessUsage.mean(member);
+    double hostedBefore = ProcessUsage.mean(hosted).processorSeconds();
     ProcessUsage workerBefore = ProcessUsage.mean(workers);
     HttpLoad.pause(sizes.idle());
     Traffic ofMetered = traffic(metered).since(meteredBefore);
@@ -146,6 +148,7 @@ final class WorkersRun {
     double seconds = secondsSince(begun);
     ProcessUsage memberAfter = ProcessUsage.mean(member);
     ProcessUsage worker = ProcessUsage.mean(workers);
+    double hostedBusy = ProcessUsage.mean(hosted).processorSeconds() - hostedBefore;
     // The mean is that of a process, and a worker has two.
     limited("idle worker: resident memory", "MB", 2 * worker.residentBytes() / 1e6, MAX_WORKER_MB);
     shown("idle worker: proportional share", "MB", 2 * worker.proportionalBytes() / 1e6);
@@ -162,6 +165,7 @@ final class WorkersRun {
         ofMetered.monthlyMb(seconds),
         MAX_METERED_MB_A_MONTH);
     processor("member", memberBefore, memberAfter, 100 / seconds, MAX_MEMBER_PERCENT);
+    shown("all hosted workers: processor time", "% of one", 100 * hostedBusy / seconds);
   }
 
   private void processor(

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * One run of {@link GzipWork} as a job on a new fleet, through the launcher. Times are seconds.
@@ -28,8 +29,15 @@ import java.util.List;
  * @param fetch from then until the command has exited
  * @param before the usage of the first node at the start
  * @param after its usage at the end
+ * @param commandBytes the most resident memory that the command had
  */
-record FilesRun(double upload, double run, double fetch, ProcessUsage before, ProcessUsage after) {
+record FilesRun(
+    double upload,
+    double run,
+    double fetch,
+    ProcessUsage before,
+    ProcessUsage after,
+    double commandBytes) {
   private static final Duration ROUND_TRIP = Duration.ofMillis(30);
 
   /** The fleets, by their names on the command line. */
@@ -93,6 +101,7 @@ record FilesRun(double upload, double run, double fetch, ProcessUsage before, Pr
     ProcessUsage before = ProcessUsage.mean(List.of(node));
     long begun = clock.millis();
     Process process = job.directory(work.folder().toFile()).redirectError(errors.toFile()).start();
+    CompletableFuture<Double> peak = ProcessUsage.peakBytes(process);
     String first = new String(process.getInputStream().readNBytes(1), UTF_8);
     long ended = clock.millis();
     String report = first + new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -105,6 +114,11 @@ record FilesRun(double upload, double run, double fetch, ProcessUsage before, Pr
         Answers.facts(Json.MAPPER.readTree(report), JobFacts.class).submitted().toEpochMilli();
     work.checkAndDelete("/out.gz");
     return new FilesRun(
-        (accepted - begun) / 1e3, (ended - accepted) / 1e3, (exited - ended) / 1e3, before, after);
+        (accepted - begun) / 1e3,
+        (ended - accepted) / 1e3,
+        (exited - ended) / 1e3,
+        before,
+        after,
+        peak.join());
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -33,13 +34,16 @@ import picocli.CommandLine.Spec;
 public final class PipelineBench implements Callable<Integer> {
   private static final String BENCH = "pipeline";
   private static final int MAX_ITEMS = 50_000;
+  private static final String FIRST_RUN = "first run";
+  private static final double MAX_FIRST_RATIO = 0.9;
+  private static final double MAX_LATER_RATIO = 0.8;
 
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
 
   @Mixin private final BenchOptions options = new BenchOptions();
-  @Mixin private final LauncherOption launcher = new LauncherOption();
+  @Mixin private final LauncherOption launchers = new LauncherOption();
 
   @Option(
       names = "--items",
@@ -47,6 +51,18 @@ public final class PipelineBench implements Callable<Integer> {
       defaultValue = "1000",
       description = "The parts of the input (default: ${DEFAULT-VALUE}).")
   private int items;
+
+  @Option(
+      names = "--cases",
+      split = ",",
+      paramLabel = "NAME",
+      description = "split or files (default: both).")
+  private List<String> named = List.of();
+
+  private enum Case {
+    SPLIT,
+    FILES
+  }
 
   /** Mycelium or Snakemake. */
   @FunctionalInterface
@@ -63,12 +79,15 @@ public final class PipelineBench implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--items %d is not within 1 to %d".formatted(items, MAX_ITEMS));
     }
-    return options.run((rounds, progress) -> measure(rounds, new ProgressLines(progress, "")));
+    Set<Case> cases = options.chosen("--cases", named, Case.class);
+    return launchers.run(
+        options,
+        (launcher, rounds, progress) ->
+            measure(launcher, cases, rounds, new ProgressLines(progress, "")));
   }
 
-  private List<Row> measure(int rounds, Consumer<String> progress)
+  private List<Row> measure(Path program, Set<Case> cases, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
-    Path program = launcher.path(options);
     List<Run> ours = new ArrayList<>();
     List<Run> theirs = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
@@ -76,9 +95,9 @@ public final class PipelineBench implements Callable<Integer> {
       try {
         // No fleet runs yet, so Snakemake has the machine to itself.
         progress.accept("round %d of %d: Snakemake".formatted(round, rounds));
-        theirs.addAll(runs(works(folder.resolve("snakemake")), PipelineBench::snakemake));
+        theirs.addAll(runs(works(folder.resolve("snakemake"), cases), PipelineBench::snakemake));
         progress.accept("round %d of %d: Mycelium".formatted(round, rounds));
-        ours.addAll(onNewFleet(program, folder.resolve("mycelium")));
+        ours.addAll(onNewFleet(program, folder.resolve("mycelium"), cases));
       } finally {
         FileTree.delete(folder);
       }
@@ -98,7 +117,7 @@ public final class PipelineBench implements Callable<Integer> {
                     BENCH,
                     metric + ", by Snakemake",
                     new Row.Compared("s", median(ours, metric), median(theirs, metric)),
-                    1))
+                    metric.endsWith(FIRST_RUN) ? MAX_FIRST_RATIO : MAX_LATER_RATIO))
         .toList();
   }
 
@@ -108,11 +127,14 @@ public final class PipelineBench implements Callable<Integer> {
         .median();
   }
 
-  private List<PipelineWork> works(Path folder) throws IOException {
+  private List<PipelineWork> works(Path folder, Set<Case> cases) throws IOException {
     List<PipelineWork> works =
-        List.of(
-            new PipelineWork(folder.resolve("split"), items, true),
-            new PipelineWork(folder.resolve("files"), items, false));
+        cases.stream()
+            .map(
+                each ->
+                    new PipelineWork(
+                        folder.resolve(BenchOptions.label(each)), items, each == Case.SPLIT))
+            .toList();
     for (PipelineWork work : works) {
       work.write();
     }
@@ -123,7 +145,7 @@ public final class PipelineBench implements Callable<Integer> {
       throws IOException, InterruptedException {
     List<Run> runs = new ArrayList<>();
     for (PipelineWork work : works) {
-      runs.add(timed(work, side, "first run", work.items() + work.otherTasks()));
+      runs.add(timed(work, side, FIRST_RUN, work.items() + work.otherTasks()));
       runs.add(timed(work, side, "no change", 0));
       work.edit();
       runs.add(timed(work, side, "one change", 1 + work.otherTasks()));
@@ -143,8 +165,9 @@ public final class PipelineBench implements Callable<Integer> {
     return new Run(work.name() + ": " + name, seconds, Files.readString(work.result()));
   }
 
-  private List<Run> onNewFleet(Path program, Path folder) throws IOException, InterruptedException {
-    List<PipelineWork> works = works(folder);
+  private List<Run> onNewFleet(Path program, Path folder, Set<Case> cases)
+      throws IOException, InterruptedException {
+    List<PipelineWork> works = works(folder, cases);
     try (LoopbackMachines machines = LoopbackMachines.sandboxed(folder, program)) {
       String data = "--data=" + machines.local("--nodes", "1");
       var _ = machines.run(List.of("release", "install-bundled", "pipelines", data));

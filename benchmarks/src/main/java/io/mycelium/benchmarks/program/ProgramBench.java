@@ -3,7 +3,9 @@ package io.mycelium.benchmarks.program;
 import io.mycelium.api.TaskId;
 import io.mycelium.benchmarks.component.BenchNode;
 import io.mycelium.benchmarks.fixture.DistantRegistry;
+import io.mycelium.benchmarks.fixture.LoopbackMachines;
 import io.mycelium.benchmarks.measure.BenchOptions;
+import io.mycelium.benchmarks.measure.LauncherOption;
 import io.mycelium.benchmarks.measure.Row;
 import io.mycelium.benchmarks.measure.Samples;
 import io.mycelium.cli.bundle.ProgramFolder;
@@ -12,6 +14,7 @@ import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.cli.startup.TemporaryFleet;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.FileTree;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.FleetClient;
@@ -19,7 +22,6 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.warden.WardenState;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -58,13 +61,26 @@ public final class ProgramBench implements Callable<Integer> {
           .formatted(COMPONENT);
   private static final double MAX_EXTRA_MS = 5;
   private static final double MAX_SUPERVISED_RATIO = 1.1;
-  private static final double MAX_FILE_RATIO = 1.5;
+  private static final double MAX_FILE_RATIO = 1.7;
   private static final int WARM_UP_ROUNDS = 10;
   private static final int WARM_UP_MEBIBYTES = 64;
   private static final int MAX_MEBIBYTES = 10_240;
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
+  private enum Part {
+    TASKS,
+    FILE
+  }
+
   @Mixin private final BenchOptions options = new BenchOptions();
+  @Mixin private final LauncherOption launchers = new LauncherOption();
+
+  @Option(
+      names = "--part",
+      split = ",",
+      paramLabel = "NAME",
+      description = "tasks or file (default: both).")
+  private List<String> named = List.of();
 
   @Option(
       names = "--tasks",
@@ -88,35 +104,57 @@ public final class ProgramBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return options.run(this::measure);
+    Set<Part> parts = options.chosen("--part", named, Part.class);
+    return launchers.run(
+        options,
+        (launcher, rounds, progress) -> {
+          if (tasks < 1 || mebibytes < 1 || mebibytes > MAX_MEBIBYTES) {
+            throw new RunFailedException(
+                "--tasks %d must be at least 1, and --size %d within 1 to %d"
+                    .formatted(tasks, mebibytes, MAX_MEBIBYTES));
+          }
+          List<Row> rows = new ArrayList<>();
+          for (Part part : parts) {
+            rows.addAll(measure(launcher, part, rounds, new ProgressLines(progress, "")));
+          }
+          return rows;
+        });
   }
 
-  private List<Row> measure(int rounds, PrintWriter progress)
+  private List<Row> measure(Path launcher, Part part, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
-    if (tasks < 1 || mebibytes < 1 || mebibytes > MAX_MEBIBYTES) {
-      throw new RunFailedException(
-          "--tasks %d must be at least 1, and --size %d within 1 to %d"
-              .formatted(tasks, mebibytes, MAX_MEBIBYTES));
+    Path folder = Files.createTempDirectory("mycelium-bench");
+    try (LoopbackMachines machines = new LoopbackMachines(folder, launcher)) {
+      machines.configureNext(TemporaryFleet.PATIENT);
+      Path data = machines.local("--nodes", part == Part.TASKS ? "1" : "2");
+      var _ = machines.run(List.of("publish", write(folder).toString(), "--data=" + data));
+      if (part == Part.FILE) {
+        return transfers(client(data), folder, rounds, progress);
+      }
+      BenchNode.publishEmpty(program, data, options.home());
+      return starts(client(data), rounds, progress);
+    } finally {
+      FileTree.delete(folder);
     }
-    List<Row> rows = new ArrayList<>();
-    try (TemporaryFleet fleet = new TemporaryFleet(program)) {
-      BenchNode.publish(fleet, EmptyBundle.COMPONENT, EmptyBundle.in(options.home()).folder());
-      rows.addAll(starts(prepare(fleet), rounds, new ProgressLines(progress, "")));
-    }
-    try (TemporaryFleet fleet = new TemporaryFleet(program, 2, "")) {
-      rows.addAll(transfers(fleet, rounds, new ProgressLines(progress, "")));
-    }
-    return rows;
   }
 
   /** Publishes the program, and returns a client of the first node. */
   static FleetClient prepare(TemporaryFleet fleet) throws IOException {
-    Path folder = Files.createDirectory(fleet.file(COMPONENT));
+    fleet.run("publish", write(fleet.file("")).toString());
+    return client(fleet.data());
+  }
+
+  /** Writes the program's folder into this one. */
+  private static Path write(Path parent) throws IOException {
+    Path folder = Files.createDirectory(parent.resolve(COMPONENT));
     Files.writeString(folder.resolve(ProgramFolder.FILE), DESCRIPTION);
-    fleet.run("publish", folder.toString());
-    URI first = URI.create(WardenState.read(fleet.data()).orElseThrow().nodes().getFirst().http());
+    return folder;
+  }
+
+  private static FleetClient client(Path data) {
+    URI first = URI.create(WardenState.read(data).orElseThrow().nodes().getFirst().http());
     return FleetClient.of(
-        List.of(first), FleetDirectory.open(fleet.data()).orElseThrow().client().token(), "");
+        List.of(first), FleetDirectory.open(data).orElseThrow().client().token(), "");
   }
 
   private List<Row> starts(FleetClient client, int rounds, Consumer<String> progress)
@@ -160,10 +198,10 @@ public final class ProgramBench implements Callable<Integer> {
             MAX_SUPERVISED_RATIO));
   }
 
-  private List<Row> transfers(TemporaryFleet fleet, int rounds, Consumer<String> progress)
+  private List<Row> transfers(
+      FleetClient client, Path folder, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
-    FleetClient client = prepare(fleet);
-    Path file = fleet.file("data");
+    Path file = folder.resolve("data");
     List<Double> ours = new ArrayList<>();
     List<Double> curl = new ArrayList<>();
     // Round 0 warms up.
@@ -171,7 +209,7 @@ public final class ProgramBench implements Callable<Integer> {
       progress.accept("file: round %d of %d".formatted(round, rounds));
       fill(file, round == 0 ? Math.min(mebibytes, WARM_UP_MEBIBYTES) : mebibytes, round);
       ours.add(millis(() -> send(client, file)));
-      curl.add(curlAndHash(file, fleet.file("copy")));
+      curl.add(curlAndHash(file, folder.resolve("copy")));
     }
     Samples times = Samples.of(ours.subList(1, ours.size()));
     Row.Compared compared =

@@ -10,7 +10,6 @@ import io.mycelium.benchmarks.fixture.HttpConnection;
 import io.mycelium.benchmarks.fixture.HttpLoad;
 import io.mycelium.benchmarks.fixture.LoopbackMachines;
 import io.mycelium.benchmarks.measure.Row;
-import io.mycelium.cli.Verbs;
 import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.fleet.api.Json;
@@ -31,8 +30,8 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /**
- * The throughput of a fleet with default settings. The launcher starts it, so that its processes
- * have the flags and the start-up cache of a user's fleet.
+ * The throughput of a fleet. The launcher starts it, so that its processes have the flags and the
+ * start-up cache of a user's fleet.
  *
  * @param home the checkout with the component {@code empty} and the script for Cassandra
  */
@@ -44,11 +43,12 @@ public record FleetThroughput(
     Consumer<String> progress) {
   private static final String WAIT = "?wait=30s";
   private static final double MAX_COMMANDS_PER_TASK = 8;
+  private static final int MIN_UNSAVED_EVENTS = 100;
 
   /** So many nodes with the embedded journal. */
   List<Row> onH2(LoopbackMachines machines, int nodes) throws IOException, InterruptedException {
     progress.accept("starting the fleet");
-    return measure(machines, machines.local("--nodes", Integer.toString(nodes)), Map::of);
+    return measure(machines, start(machines, "--nodes", Integer.toString(nodes)), Map::of);
   }
 
   /** Three nodes that all write to one Cassandra server. */
@@ -59,7 +59,7 @@ public record FleetThroughput(
         BareCassandra.start(home, Files.createDirectory(folder.resolve("cassandra")))) {
       String journal =
           CassandraSettings.read(store.connectionFile()).orElseThrow().address().toString();
-      Path data = machines.local("--nodes", "3", "--journal", journal);
+      Path data = start(machines, "--nodes", "3", "--journal", journal);
       return measure(machines, data, () -> Map.of("Cassandra", List.of(store.pid())));
     }
   }
@@ -70,15 +70,27 @@ public record FleetThroughput(
     progress.accept("starting PostgreSQL and the fleet");
     try (BarePostgres store =
         BarePostgres.start(home, Files.createDirectory(folder.resolve("postgres")))) {
-      Path data = machines.local("--nodes", "3", "--journal", store.address());
+      Path data = start(machines, "--nodes", "3", "--journal", store.address());
       return measure(machines, data, () -> Map.of("PostgreSQL", store.pids()));
     }
+  }
+
+  /**
+   * By default a busy node saves its views only minutes later, so a fast store would be measured
+   * without that work, and a slow one with it. With these settings, each burst pays for its own.
+   */
+  private Path start(LoopbackMachines machines, String... flags)
+      throws IOException, InterruptedException {
+    machines.configureNext(
+        "mycelium.views { save-every = 2s, save-after-events = %d }"
+            .formatted(Math.max(MIN_UNSAVED_EVENTS, 2 * sizes.small())));
+    return machines.local(flags);
   }
 
   private List<Row> measure(
       LoopbackMachines machines, Path data, Supplier<Map<String, List<Long>>> others)
       throws IOException {
-    publish(data);
+    BenchNode.publishEmpty(program, data, home);
     Map<String, List<Long>> own =
         Map.of("the nodes", machines.nodes(), "the warden", machines.wardens());
     Supplier<Map<String, List<Long>>> processes =
@@ -98,6 +110,9 @@ public record FleetThroughput(
         (connection, client, number) -> task(connection, login, client + "-" + number);
     var server = new ThroughputRun.Server(processes, data, load, task);
     List<Row> rows = new ArrayList<>(ThroughputRun.rows(server, sizes, rounds, progress));
+    if (sizes.onlyBursts()) {
+      return rows;
+    }
     double commands = commands(load, login);
     rows.add(Row.information(BENCH, "persisted commands", "1/s", commands));
     for (int tasks : sizes.bursts()) {
@@ -106,19 +121,6 @@ public record FleetThroughput(
       rows.add(ThroughputRun.times(metric, rate, commands, MAX_COMMANDS_PER_TASK));
     }
     return rows;
-  }
-
-  private void publish(Path data) throws IOException {
-    Verbs verbs = new Verbs(program, data);
-    Consumer<List<String>> run =
-        verb -> {
-          Verbs.Ended ended = verbs.execute(verb);
-          if (ended.code() != 0) {
-            throw new RunFailedException(ended.toString());
-          }
-        };
-    BenchNode.publish(
-        run, data.resolveSibling(""), EmptyBundle.COMPONENT, EmptyBundle.in(home).folder());
   }
 
   /** Submits an empty task, and waits for its success. */

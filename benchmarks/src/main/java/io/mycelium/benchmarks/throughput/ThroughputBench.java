@@ -4,6 +4,7 @@ import static io.mycelium.benchmarks.measure.BenchOptions.say;
 
 import io.mycelium.benchmarks.fixture.LoopbackMachines;
 import io.mycelium.benchmarks.measure.BenchOptions;
+import io.mycelium.benchmarks.measure.LauncherOption;
 import io.mycelium.benchmarks.measure.Row;
 import io.mycelium.benchmarks.measure.Rows;
 import io.mycelium.cli.startup.RunFailedException;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,6 +45,7 @@ public final class ThroughputBench implements Callable<Integer> {
   private static final double MAX_TIME_BY_RESTATE = 1 / 1.5;
 
   private static final double MAX_TIME_BY_ONE_NODE = 2;
+  private static final double MAX_TIME_BY_POSTGRESQL = 2;
 
   /** The parts of the benchmark, in the order of a run. */
   private enum Part {
@@ -64,6 +66,7 @@ public final class ThroughputBench implements Callable<Integer> {
   private CommandSpec spec;
 
   @Mixin private final BenchOptions options = new BenchOptions();
+  @Mixin private final LauncherOption launchers = new LauncherOption();
   @Mixin private final ThroughputSizes sizes = new ThroughputSizes();
 
   @Option(
@@ -104,10 +107,13 @@ public final class ThroughputBench implements Callable<Integer> {
           "--launcher %s is not a program; name bin/mycelium of an installation"
               .formatted(launcher));
     }
-    return options.run((rounds, progress) -> measure(parts, rounds, progress));
+    return launchers.run(
+        options,
+        launcher,
+        (measured, rounds, progress) -> measure(measured, EnumSet.copyOf(parts), rounds, progress));
   }
 
-  private List<Row> measure(Set<Part> parts, int rounds, PrintWriter progress)
+  private List<Row> measure(Path launcher, Set<Part> parts, int rounds, PrintWriter progress)
       throws IOException, InterruptedException {
     checkMachine(progress);
     List<Row> rows = new ArrayList<>();
@@ -123,7 +129,8 @@ public final class ThroughputBench implements Callable<Integer> {
     }
     Map<Part, List<Row>> measured = new EnumMap<>(Part.class);
     for (Part part : parts) {
-      List<Row> own = measure(part, rounds, line -> say(progress, part.label() + ": " + line));
+      List<Row> own =
+          measure(launcher, part, rounds, line -> say(progress, part.label() + ": " + line));
       measured.put(part, own);
       boolean hasTargets = part == Part.COMMANDS || part == Part.ONE_NODE;
       List<Row> shown =
@@ -138,6 +145,7 @@ public final class ThroughputBench implements Callable<Integer> {
     }
     rows.addAll(compared(measured, Part.ONE_NODE, Part.RESTATE, MAX_TIME_BY_RESTATE));
     rows.addAll(compared(measured, Part.THREE_NODES, Part.ONE_NODE, MAX_TIME_BY_ONE_NODE));
+    rows.addAll(compared(measured, Part.CASSANDRA, Part.POSTGRESQL, MAX_TIME_BY_POSTGRESQL));
     return rows;
   }
 
@@ -154,11 +162,11 @@ public final class ThroughputBench implements Callable<Integer> {
     }
   }
 
-  private List<Row> measure(Part part, int rounds, Consumer<String> progress)
+  private List<Row> measure(Path launcher, Part part, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
     FleetThroughput fleet = new FleetThroughput(program, options.home(), sizes, rounds, progress);
     Path folder = Files.createTempDirectory("mycelium-bench");
-    try (LoopbackMachines machines = new LoopbackMachines(folder, this::launched)) {
+    try (LoopbackMachines machines = new LoopbackMachines(folder, launcher)) {
       return switch (part) {
         case COMMANDS -> CommandTimes.rows(machines, rounds, progress);
         case ONE_NODE -> fleet.onH2(machines, 1);
@@ -170,11 +178,6 @@ public final class ThroughputBench implements Callable<Integer> {
     } finally {
       FileTree.delete(folder);
     }
-  }
-
-  private List<String> launched(List<String> arguments) {
-    Path file = launcher == null ? options.home().resolve("mycelium") : launcher;
-    return Stream.concat(Stream.of(file.toAbsolutePath().toString()), arguments.stream()).toList();
   }
 
   private RestateInstallation restate() {

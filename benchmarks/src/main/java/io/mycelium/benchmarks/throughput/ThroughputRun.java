@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -84,7 +85,7 @@ final class ThroughputRun {
 
   private List<Row> measure(int rounds) throws IOException {
     // First, because a burst leaves minutes of compilation behind.
-    double idleMb = idle();
+    double idleMb = sizes.onlyBursts() ? 0 : idle();
     Duration first = Collections.min(List.of(COLD, sizes.warmUp()));
     double cold = warmUp(first);
     double warm = bursts(sizes.small(), rounds);
@@ -100,8 +101,10 @@ final class ThroughputRun {
       double large = bursts(sizes.large(), 1);
       rows.add(times(metric, large, warm, MAX_LARGE_SLOWDOWN));
     }
-    alone();
-    rest(idleMb);
+    if (!sizes.onlyBursts()) {
+      alone();
+      rest(idleMb);
+    }
     return List.copyOf(rows);
   }
 
@@ -120,13 +123,22 @@ final class ThroughputRun {
     return megabytes;
   }
 
-  /** Returns the rate of its first part. */
+  /** Warms up by count, so that a slow system is as warm as a fast one. Returns the first rate. */
   private double warmUp(Duration first) {
-    double cold = server.load().during("first tasks", server.task(), first).rate();
+    AtomicInteger left = new AtomicInteger(sizes.warmUpTasks());
+    HttpLoad.Call counted =
+        (connection, client, number) -> {
+          server.task().run(connection, client, number);
+          left.decrementAndGet();
+        };
+    double cold = server.load().during("first tasks", counted, first).rate();
     rows.add(
         Row.information(BENCH, "finished, first %d s".formatted(first.toSeconds()), "1/s", cold));
     if (!first.equals(sizes.warmUp())) {
-      var _ = server.load().during("warm-up", server.task(), sizes.warmUp().minus(first));
+      var _ = server.load().during("warm-up", counted, sizes.warmUp().minus(first));
+    }
+    if (left.get() > 0) {
+      var _ = server.load().count("warm-up", server.task(), left.get());
     }
     return cold;
   }

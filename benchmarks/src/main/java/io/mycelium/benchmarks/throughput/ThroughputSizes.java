@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 /** The options that set the size of each step of {@link ThroughputRun}. */
 final class ThroughputSizes {
   private static final int LARGE_FACTOR = 10;
+  private static final int WARM_UP_FACTOR = 3;
   private static final int MAX_TASKS = 100_000;
   private static final int MAX_SECONDS = 3_600;
 
@@ -44,9 +45,21 @@ final class ThroughputSizes {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "How long tasks run before the bursts (default: ${DEFAULT-VALUE}).",
-      defaultValue = "95")
+      description =
+          "The least time for which tasks run before the bursts (default: ${DEFAULT-VALUE}).",
+      defaultValue = "20")
   private int warmUpSeconds;
+
+  @Option(
+      names = "--warm-up-tasks",
+      paramLabel = "N",
+      description = "The least number of tasks before the bursts (default: three times --tasks).")
+  private @Nullable Integer warmUpTasks;
+
+  @Option(
+      names = "--only-bursts",
+      description = "Leaves out the idle time, the single tasks, the rest and the commands.")
+  private boolean onlyBursts;
 
   @Option(
       names = "--rest",
@@ -62,6 +75,7 @@ final class ThroughputSizes {
     options.require("--large", large(), 0, LARGE_FACTOR * MAX_TASKS);
     options.require("--idle", idleSeconds, 1, MAX_SECONDS);
     options.require("--warm-up", warmUpSeconds, 1, MAX_SECONDS);
+    options.require("--warm-up-tasks", warmUpTasks(), 0, LARGE_FACTOR * MAX_TASKS);
     options.require("--rest", restSeconds, 0, MAX_SECONDS);
     if (large() != 0 && large() <= tasks) {
       throw new ParameterException(
@@ -92,6 +106,14 @@ final class ThroughputSizes {
     return Duration.ofSeconds(warmUpSeconds);
   }
 
+  int warmUpTasks() {
+    return warmUpTasks == null ? WARM_UP_FACTOR * tasks : warmUpTasks;
+  }
+
+  boolean onlyBursts() {
+    return onlyBursts;
+  }
+
   Duration rest() {
     return Duration.ofSeconds(restSeconds);
   }
@@ -103,6 +125,8 @@ final class ThroughputSizes {
         "--large=" + large(),
         "--idle=" + idleSeconds,
         "--warm-up=" + warmUpSeconds,
+        "--warm-up-tasks=" + warmUpTasks(),
+        "--only-bursts=" + onlyBursts,
         "--rest=" + restSeconds);
   }
 }

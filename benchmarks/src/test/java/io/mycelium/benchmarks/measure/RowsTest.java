@@ -13,6 +13,27 @@ final class RowsTest {
   private static final Row GOOD = Row.limited("b", "m", "s", 3.5, 3.5);
 
   @Test
+  void compared_addsTheRatiosToTheOtherVersion_whoseMissesDoNotCount() {
+    List<Row> own =
+        List.of(
+            Row.limitedRatio("b", "job", new Row.Compared("s", 8, 10), 1),
+            Row.information("b", "errors", "count", 1),
+            Row.information("b", "new", "s", 1));
+    List<Row> other =
+        List.of(
+            Row.limitedRatio("b", "job", new Row.Compared("s", 32, 16), 1),
+            Row.information("b", "errors", "count", 0));
+
+    List<Row> rows = Rows.compared(own, other);
+
+    assertThat(rows.subList(0, 3)).isEqualTo(own);
+    assertThat(rows.subList(3, rows.size()))
+        .containsExactly(
+            new Row("b", "other version: job", "s", 32, 16.0, 2.0, null, true),
+            new Row("b", "by the other version: job", "s", 8, 32.0, 0.25, null, true));
+  }
+
+  @Test
   void limited_atAndAboveTheLimit_holdsAndDoesNot() {
     assertThat(GOOD.holds()).isTrue();
     assertThat(Row.limited("b", "m", "s", 3.5001, 3.5).holds()).isFalse();

@@ -52,6 +52,18 @@ final class ThroughputBenchEndToEnd {
   }
 
   @Test
+  void throughput_againstAnotherProgram_comparesTheRates() throws Exception {
+    String against = " --against " + System.getProperty("mycelium.home");
+
+    assertThat(
+            new BenchRun(temp)
+                .rows("throughput --part one-node --large 0 --only-bursts" + SMALL + against))
+        .extracting(Row::metric)
+        .contains("by the other version: one-node: finished, 30 tasks")
+        .noneMatch(metric -> metric.contains("idle") || metric.contains("command"));
+  }
+
+  @Test
   void throughput_onPostgres_countsTheServerToo() throws Exception {
     assertThat(new BenchRun(temp).rows("throughput --part postgresql --large 0" + SMALL))
         .filteredOn(row -> row.metric().endsWith("each of 30 tasks, part of PostgreSQL"))

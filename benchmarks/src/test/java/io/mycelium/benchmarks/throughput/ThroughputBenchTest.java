@@ -25,12 +25,19 @@ final class ThroughputBenchTest {
           --tasks=0 | --tasks 0 is not within 1 to 100000
           --large=10000 | --large is 10000; use more than the 10000 of --tasks, or 0
           --rest=-1 | --rest -1 is not within 0 to 3600
+          --warm-up-tasks=-1 | --warm-up-tasks -1 is not within 0 to 1000000
           --part=h2 | use commands, one-node, restate, three-nodes, cassandra, postgresql
           --launcher=. | --launcher . is not a program
           """)
   void throughput_withABadOption_namesItAtOnce(String option, String message) {
     assertThat(run(option)).isEqualTo(2);
     assertThat(errors.toString()).contains(message);
+  }
+
+  @Test
+  void throughput_againstAFolderWithoutAProgram_saysSoBeforeAnyPart() {
+    assertThat(run("--against=" + temp)).isOne();
+    assertThat(errors.toString()).startsWith("mycelium: " + temp).contains("give --against");
   }
 
   @Test

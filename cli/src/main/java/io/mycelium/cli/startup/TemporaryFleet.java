@@ -26,7 +26,7 @@ public final class TemporaryFleet implements AutoCloseable {
    * Generous limits: measuring begins once all nodes are ready, which takes long on a busy machine,
    * and no node may be declared dead meanwhile.
    */
-  private static final String PATIENT =
+  public static final String PATIENT =
       """
       mycelium.start-limit = 10m
       pekko.cluster.failure-detector.acceptable-heartbeat-pause = 2m
