@@ -12,7 +12,7 @@
  * has signed for the wrong bytes.
  *
  * <p>ADR 33 has the scores, {@code docs/reference/data-plane.md} the wire format, and {@code
- * benchmarks/README.md} a simulation of dishonest peers.
+ * benchmarks/models.md} a simulation of dishonest peers.
  */
 @NullMarked
 package io.mycelium.distribution.reputation;

@@ -13,11 +13,11 @@ import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Writes the table of {@code benchmarks/README.md}, and holds the document to it. */
+/** Writes the table of {@code benchmarks/models.md}, and holds the document to it. */
 @Tag("slow")
 class ReputationSimulationTest {
   private static final long SEED = 20_261_218;
-  private static final Path DOCUMENT = Path.of("../benchmarks/README.md");
+  private static final Path DOCUMENT = Path.of("../benchmarks/models.md");
   private static final Path TABLE = Path.of("target/reputation-table.md");
 
   private static final List<Liars> SCENARIOS =
