@@ -159,6 +159,27 @@ classify() {
   esac
 }
 
+# inspect_machine ARGUMENT...: for 'up' and 'join', sets "data" to the fleet's directory, "is_worker",
+# and "serves_journal" to whether the warden runs the embedded journal. These only choose flags.
+inspect_machine() {
+  local argument previous=""
+  data="${MYCELIUM_DATA:-${MYCELIUM_DEFAULT_DATA:-${HOME:-}/.mycelium/fleet}}"
+  for argument in "$@"; do
+    case "$previous $argument" in
+      '--data '*) data="$argument" ;;
+      *' --data='*) data="${argument#--data=}" ;;
+      *' --worker') is_worker=true ;;
+      *' --journal' | *' --journal='*) serves_journal=false ;;
+    esac
+    previous="$argument"
+  done
+  # A machine that has joined names its peer, and only a member has a folder for the journal.
+  if [[ ! -e "$data/journal" ]] && grep -qs '"peer" *: *"[^"]' "$data/machine.json"; then is_worker=true; fi
+  if [[ "$1" == join || "$is_worker" == true ]] || grep -qsE '^(cassandra|postgresql)=' "$data/journal/journal.connection"; then
+    serves_journal=false
+  fi
+}
+
 # Prints the absolute path of the launcher as it was called.
 called_path() {
   printf '%s/%s\n' "$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)" "${0##*/}"
@@ -170,7 +191,7 @@ called_path() {
 # The variable drivers names the folder in which the optional drivers of databases have their folders.
 launch() {
   local runtime="$2" lib="$3" more_jars="$4" module_path="" class_path="" cache="" role is_short
-  local mode="${MYCELIUM_STARTUP_CACHE:-background}"
+  local mode="${MYCELIUM_STARTUP_CACHE:-background}" data="" serves_journal=true
   export MYCELIUM_HOME="$1"
   shift 4
   [[ "$lib" != *:* ]] || fail "a Java class path can't contain ':': move $MYCELIUM_HOME to a path without one"
@@ -193,18 +214,26 @@ launch() {
   fi
 
   classify "$@"
+  if [[ "${1:-}" == up || "${1:-}" == join ]]; then
+    inspect_machine "$@"
+    # The caches are made by members, and a JVM loads all classes of its cache.
+    if [[ "$is_worker" == true ]]; then cache=""; fi
+  fi
   add_jars "$lib"
   local java=("$runtime/bin/java" "${flags[@]}" --module-path "$module_path" --add-modules io.mycelium.api)
   if [[ -n "$trust_store" ]]; then java+=(-Djavax.net.ssl.trustStore="$trust_store"); fi
   if [[ -n "$cache" ]]; then
     case "${1:-}" in
-      up | join) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
+      up) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
+      join) STARTUP_CACHE_JOINING="$data" make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
       # The demo measures, and needs the whole machine until it ends.
       demo) [[ "$mode" == background ]] || make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
       bench) make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
     esac
     if has_cache "$cache" "$lib"; then
-      java+=(-XX:AOTCache="$cache/$role.aot" -XX:AOTMode=auto)
+      java+=(-Dmycelium.startup-cache="$cache/startup.aot" -XX:AOTMode=auto)
+      # Most of a warden's cache is the embedded journal.
+      if [[ "$role" != warden || "$serves_journal" == true ]]; then java+=(-XX:AOTCache="$cache/$role.aot"); fi
       # A command neither compiles at once all that was hot in the training run, nor relocates its cache.
       # Wardens and nodes listen on the network, so theirs is at a random address.
       if [[ "$role" == command ]]; then
@@ -213,9 +242,10 @@ launch() {
     fi
   fi
   if [[ "$role" == command ]]; then java+=(-XX:CompileThresholdScaling=4); fi
-  # A worker's warden serves no journal. OwnProgram gives a detached one the same flags.
-  if [[ "$role" == warden && ("$is_worker" == true || " $* " == *' --worker '*) ]]; then
-    java+=(-Xms8m -XX:TieredStopAtLevel=1)
+  # OwnProgram gives a detached warden the same flags.
+  if [[ "$role" == warden && "$serves_journal" == false ]]; then
+    java+=(-Xms8m -XX:CompileThresholdScaling=4)
+    if [[ "$is_worker" == true ]]; then java+=(-XX:TieredStopAtLevel=1); fi
   fi
   if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi
   # The JVMs of the demo and of tests end too soon to repay the C2 compiler for any but the hottest code.

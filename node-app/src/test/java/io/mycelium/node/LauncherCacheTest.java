@@ -70,10 +70,56 @@ final class LauncherCacheTest {
   }
 
   @Test
-  void warden_ofAWorker_startsWithASmallHeapAndWithoutC2() throws Exception {
-    assertThat(checkout.done("join", "host", "--worker"))
-        .contains("/warden.aot", "-Xms8m", "-XX:TieredStopAtLevel=1");
-    assertThat(checkout.done("join", "host")).doesNotContain("-Xms8m", "TieredStopAtLevel");
+  void worker_neitherMakesNorMapsACache_andItsWardenHasASmallHeapAndNoC2() throws Exception {
+    Path data = Files.createDirectory(temp.resolve("a worker"));
+    Files.writeString(data.resolve("machine.json"), "{\"peer\":\"127.0.0.1\"}");
+    assertThat(checkout.done("join", "host", "--worker")).contains("-Xms8m", "TieredStopAtLevel");
+    assertThat(checkout.done("up", "--data", data.toString()))
+        .contains("-Xms8m", "TieredStopAtLevel");
+    assertThat(trainings()).isEmpty();
+
+    assertThat(checkout.done("up")).contains(FLAG);
+
+    assertThat(checkout.done("join", "host", "--worker")).doesNotContain(".aot");
+    assertThat(checkout.done("up", "--data=" + data, "--detach")).doesNotContain(".aot");
+    checkout.environment().put("MYCELIUM_DATA", data.toString());
+    assertThat(checkout.done("up")).doesNotContain(".aot");
+  }
+
+  @Test
+  void join_inTheBackground_makesACacheOnlyIfTheMachineHasBecomeAMember() throws Exception {
+    checkout.environment().remove(MODE);
+    Path begun = delay();
+    Path data = temp.resolve("joined");
+    checkout.done("join", "host", "--data", data.toString());
+    await().atMost(LIMIT).until(() -> Files.deleteIfExists(begun));
+    await().atMost(LIMIT).until(() -> !isTrainerRunning());
+    assertThat(trainings()).isEmpty();
+
+    checkout.done("join", "host", "--data", data.toString());
+    Files.createDirectories(data.resolve("journal"));
+    await().atMost(LIMIT).until(() -> Files.deleteIfExists(begun));
+    await().atMost(LIMIT).until(() -> checkout.done("doctor").contains(FLAG));
+  }
+
+  @Test
+  void warden_ofAMemberOnADatabase_mapsNoCache_butNamesThatOfItsNode() throws Exception {
+    Path data = temp.resolve("member");
+    Path connection =
+        Files.createDirectories(data.resolve("journal")).resolve("journal.connection");
+    Files.writeString(data.resolve("machine.json"), "{\"peer\":\"127.0.0.1\"}");
+    Files.writeString(connection, "password=\npostgresql=postgresql\\://fleet@host/fleet\n");
+
+    assertThat(
+            List.of(
+                checkout.done("join", "host"),
+                checkout.done("up", "--journal", "cassandra://host/fleet"),
+                checkout.done("up", "--data", data.toString())))
+        .allSatisfy(
+            flags ->
+                assertThat(flags)
+                    .contains("-Xms8m", "/startup.aot")
+                    .doesNotContain(FLAG, "TieredStopAtLevel"));
   }
 
   @Test
@@ -241,6 +287,12 @@ final class LauncherCacheTest {
         """
             .formatted(BareShell.find("sleep"), begun));
     return begun;
+  }
+
+  private boolean isTrainerRunning() {
+    return ProcessHandle.allProcesses()
+        .flatMap(process -> process.info().commandLine().stream())
+        .anyMatch(line -> line.contains("startup-cache background " + temp));
   }
 
   private List<String> trainings() throws IOException {

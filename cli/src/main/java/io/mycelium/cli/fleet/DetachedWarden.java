@@ -3,8 +3,10 @@ package io.mycelium.cli.fleet;
 import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.warden.OwnProgram;
+import io.mycelium.machine.warden.OwnProgram.MachineKind;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenProgram;
 import io.mycelium.machine.warden.WardenState;
@@ -66,7 +68,7 @@ final class DetachedWarden {
                               Integer.toString(settings.nodes()),
                               "--http-port",
                               Integer.toString(settings.ports().first())),
-                          isWorker())))
+                          kind())))
               .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile()))
               .redirectErrorStream(true)
@@ -98,8 +100,13 @@ final class DetachedWarden {
     }
   }
 
-  private boolean isWorker() {
-    return FleetDirectory.open(data).filter(FleetDirectory::isWorker).isPresent();
+  private MachineKind kind() {
+    if (FleetDirectory.open(data).filter(FleetDirectory::isWorker).isPresent()) {
+      return MachineKind.WORKER;
+    }
+    return JournalSetup.current(data).isPresent()
+        ? MachineKind.DATABASE
+        : MachineKind.EMBEDDED_JOURNAL;
   }
 
   // A directory that is still to be founded must be empty, so the log begins beside it.

@@ -31,6 +31,9 @@ public final class OwnProgram {
    */
   static final String CACHE_TO_MAKE = "mycelium.cache-to-make";
 
+  /** The JVM property that names the cache of nodes, also in a warden that maps none itself. */
+  static final String CACHE_TO_USE = "mycelium.startup-cache";
+
   private static final String CACHE_MAKER = "node-1";
   private static final String CACHE = "-XX:AOTCache=";
   private static final String CACHE_OUTPUT = "-XX:AOTCacheOutput=";
@@ -55,11 +58,25 @@ public final class OwnProgram {
           CassandraSettings.PASSWORD_VARIABLE,
           PostgresUrl.PASSWORD_VARIABLE);
 
-  /** A worker's warden serves no journal. The launcher gives a foreground warden the same flags. */
-  private static final List<String> WORKERS_WARDEN = List.of("-Xms8m", "-XX:TieredStopAtLevel=1");
+  /** The first heap of a warden that serves no journal. */
+  private static final String SMALL_HEAP = "-Xms8m";
 
-  /** A worker's node holds no entities; its heap grows with its components. */
-  private static final String WORKERS_NODE = "-Xms16m";
+  /** Keeps the code that runs only at the start, or now and then, out of the compilers. */
+  private static final String COMPILE_LATER = "-XX:CompileThresholdScaling=4";
+
+  /** A worker's node holds no entities, so its heap starts small and has a small young part. */
+  private static final List<String> WORKERS_NODE =
+      List.of("-Xms16m", "-XX:NewRatio=5", COMPILE_LATER);
+
+  /** The kinds of machine whose wardens have different flags. */
+  public enum MachineKind {
+    /** A member whose warden serves the journal. */
+    EMBEDDED_JOURNAL,
+    /** A member on PostgreSQL or Cassandra. */
+    DATABASE,
+    /** A worker. */
+    WORKER
+  }
 
   private OwnProgram() {}
 
@@ -87,12 +104,15 @@ public final class OwnProgram {
     return command(cacheFlags(NODE_CACHE, false), arguments);
   }
 
-  /** The command of a detached warden. */
-  public static List<String> warden(List<String> options, boolean ofWorker) {
-    List<String> flags = new ArrayList<>(cacheFlags(WARDEN_CACHE, true));
-    if (ofWorker) {
-      flags.addAll(WORKERS_WARDEN);
-    }
+  /** The command of a detached warden. The launcher gives one in the foreground the same flags. */
+  public static List<String> warden(List<String> options, MachineKind kind) {
+    List<String> flags =
+        switch (kind) {
+          case EMBEDDED_JOURNAL -> cacheFlags(WARDEN_CACHE, true);
+          // Backups need the C2 compiler.
+          case DATABASE -> List.of(SMALL_HEAP, COMPILE_LATER);
+          case WORKER -> List.of(SMALL_HEAP, COMPILE_LATER, "-XX:TieredStopAtLevel=1");
+        };
     return command(flags, Stream.concat(Stream.of("warden"), options.stream()).toList());
   }
 
@@ -114,10 +134,7 @@ public final class OwnProgram {
   /** The command of a node; with {@link #CACHE_TO_MAKE} set, the first one makes the cache. */
   static List<String> node(Path directory, boolean ofWorker) {
     List<String> flags = new ArrayList<>(List.of("-D%s=%s".formatted(DIRECTORY, directory)));
-    flags.addAll(cacheFlags(NODE_CACHE, directory.endsWith(CACHE_MAKER)));
-    if (ofWorker) {
-      flags.add(WORKERS_NODE);
-    }
+    flags.addAll(ofWorker ? WORKERS_NODE : cacheFlags(NODE_CACHE, directory.endsWith(CACHE_MAKER)));
     return command(flags, List.of(NODE));
   }
 
@@ -138,12 +155,9 @@ public final class OwnProgram {
     return command;
   }
 
-  /** The start-up cache of nodes, if this process was told to use a cache. */
+  /** The start-up cache of members' nodes, if the launcher has found one. */
   public static Optional<Path> startupCache() {
-    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> flag.startsWith(CACHE))
-        .map(flag -> Path.of(flag.substring(CACHE.length())).resolveSibling(NODE_CACHE))
-        .findFirst();
+    return Optional.ofNullable(System.getProperty(CACHE_TO_USE)).map(Path::of);
   }
 
   private static boolean isShared(String flag) {
@@ -153,7 +167,8 @@ public final class OwnProgram {
         && !flag.startsWith("-javaagent")
         && !flag.startsWith(CACHE)
         && !flag.startsWith(CACHE_OUTPUT)
-        // Only commands have their cache at a fixed address, and compile less.
+        && !flag.equals(SMALL_HEAP)
+        // Only commands have their cache at a fixed address. They and some wardens compile less.
         && !flag.equals("-XX:ArchiveRelocationMode=0")
         && !flag.matches("-XX:(TieredStopAtLevel=1|CompileThresholdScaling=4|-AOTReplayTraining)");
   }
