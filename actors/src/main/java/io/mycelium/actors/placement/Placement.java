@@ -34,6 +34,9 @@ public sealed interface Placement {
   /** Inputs that are smaller together are fetched faster than their holders are found. */
   int MIN_WEIGHED_INPUT_BYTES = 1 << 20;
 
+  /** The download of this much input weighs as much as one item of a job on each processor. */
+  long ROUND_OF_ITEMS_BYTES = 1L << 30;
+
   /** The penalty per task on a node: four outweigh a small download, eight one of 100 MiB. */
   int TASK_PENALTY = 250;
 
@@ -232,12 +235,13 @@ public sealed interface Placement {
             .collect(Collectors.toUnmodifiableSet());
     long inputBytes = inputBytes(work);
     boolean isBulk = TaskOrigin.claimedBy(task).isBulk();
+    long mostHeldBytes = fit.stream().mapToLong(is -> is.usage().inputBytes()).max().orElse(0);
     return fit.stream()
         .max(
             Comparator.<Loads.Fit, Boolean>comparing(is -> !lostOn.contains(is.node().node()))
                 .thenComparingLong(is -> -missingCpus(is.node().node(), work.options(), view))
                 // A job repays a download, and would otherwise leave nodes idle to its end.
-                .thenComparingLong(each -> isBulk ? -Processors.depth(each, work, view) : 0)
+                .thenComparingLong(each -> isBulk ? -depth(each, mostHeldBytes, work, view) : 0)
                 .thenComparingLong(
                     is ->
                         score(is)
@@ -245,6 +249,12 @@ public sealed interface Placement {
                             - (lostIn.contains(is.node().zone()) ? LOST_IN_ZONE_PENALTY : 0))
                 .thenComparing(is -> preference(task, is.node().node())))
         .map(is -> new Here(is.node().node(), is.node().incarnation(), is.loads().besides()));
+  }
+
+  /** A node that lacks a large input is not idle, but it is used before another one has a queue. */
+  private static long depth(Loads.Fit fit, long mostHeldBytes, Work work, FleetView view) {
+    boolean lacksInput = mostHeldBytes - fit.usage().inputBytes() >= ROUND_OF_ITEMS_BYTES;
+    return Math.max(lacksInput ? 1 : 0, Processors.depth(fit, work, view));
   }
 
   private static @Nullable String whyNot(

@@ -10,6 +10,7 @@ import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetView.Capacity;
@@ -90,6 +91,31 @@ final class NodeChoiceTest {
     assertThat(chosenForInput(2 * MIB, 4, USUAL)).containsExactly(node(1));
     assertThat(chosenForInput(2 * MIB, 5, USUAL)).containsExactly(node(2));
     assertThat(chosenForInput(100 * MIB, 7, USUAL)).containsExactly(node(1));
+  }
+
+  /** Node 1 has the item's input and these other tasks; node 2 is idle. Each has one processor. */
+  private static NodeId chosenForItem(long bytes, long tasks) {
+    Capacity roomy = new Capacity(0.5, GIB, 2 * GIB, 100 * GIB);
+    Placement placement =
+        Placement.of(
+            new JobName("job").task(0),
+            Tasks.reading(new TaskFile("input", bytes, Tasks.BOOK.digest())),
+            fleet(roomy, roomy)
+                .with(
+                    (node, _, _) ->
+                        node.equals(node(1))
+                            ? new Usage(tasks, false, true, bytes)
+                            : new Usage(0, false, true)),
+            Set.of());
+    return ((Placement.Here) placement).node();
+  }
+
+  @Test
+  void item_waitsOneRoundForTheNodeWithItsInput_onlyIfThatIsLarge() {
+    assertThat(chosenForItem(GIB - 1, 0)).isEqualTo(node(1));
+    assertThat(chosenForItem(GIB - 1, 1)).isEqualTo(node(2));
+    assertThat(chosenForItem(GIB, 1)).isEqualTo(node(1));
+    assertThat(chosenForItem(50 * GIB, 2)).isEqualTo(node(2));
   }
 
   @Test
