@@ -162,7 +162,7 @@ public final class UploadsFuzz {
   private List<Upload> serve(List<byte[]> chunks) {
     Worker worker = new Worker(new ArrayDeque<>(chunks), new ArrayList<>());
     try {
-      new WorkerUploads(disk, uploads, files).serve(worker);
+      new WorkerUploads(disk, uploads, files).serve(worker, _ -> {});
     } catch (IOException | IllegalArgumentException expected) {
       // The end of the chunks, or one that is no offer.
     }

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -46,6 +47,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   private final WorkerFiles worker;
   private volatile List<Link> ends = MemoryLink.pair();
   private final AtomicInteger answers = new AtomicInteger();
+  private final List<Digest> taken = new CopyOnWriteArrayList<>();
   private final AtomicInteger chunks = new AtomicInteger();
 
   /** Whether offers lose the field that 0.2.0 neither writes nor reads. */
@@ -79,7 +81,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     Thread.startVirtualThread(
         new FutureTask<>(
             () -> {
-              member.serve(end);
+              member.serve(end, taken::add);
               return true;
             }));
     return new StreamExchange(_ -> ends.getFirst(), () -> 0).timed(ends.getFirst());
@@ -120,7 +122,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     for (int size : sizes.toArray()) {
       outputs.add(Files.write(temp.resolve("out" + size), new byte[size]));
     }
-    List<StoredFile> files = worker.addAll(outputs, Progress.NONE);
+    List<StoredFile> files = worker.addAll(outputs, () -> false, Progress.NONE);
     worker.keep(files);
     assertThat(files).allMatch(file -> disk.verify(file.digest()));
   }
@@ -145,6 +147,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     keep(IntStream.range(0, 20));
     assertThat(chunks).hasValue(1);
     keep(IntStream.of(InlineFiles.MAX_BYTES + 1, InlineFiles.MAX_BYTES, (2 << 20) + 1));
+    assertThat(taken).as("the files that are not small").hasSize(2);
   }
 
   @Test
@@ -177,7 +180,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   @Test
   void keep_withADamagedListOfChunks_succeedsAtTheNextTry() throws IOException {
     StoredFile file = worker.add(Files.write(temp.resolve("out"), new byte[3 << 20]));
-    Path list = Path.of(cache.open(file.digest()).orElseThrow() + ".chunks");
+    Path list = Path.of(cache.open(file.digest()).orElseThrow() + ".sums");
     Files.write(list, new byte[(int) Files.size(list)]);
 
     assertThatThrownBy(() -> worker.keep(List.of(file)))

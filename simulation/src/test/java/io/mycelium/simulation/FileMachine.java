@@ -208,7 +208,7 @@ final class FileMachine implements WorkerFiles.Members {
     Thread.startVirtualThread(
         new FutureTask<>(
             () -> {
-              uploads.serve(ends.getLast());
+              uploads.serve(ends.getLast(), _ -> {});
               return true;
             }));
     return new StreamExchange(_ -> ends.getFirst(), () -> 0).timed(ends.getFirst());

@@ -8,17 +8,23 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Supplier;
 
-/** The file beside a stored one that has the digests of its chunks, one after the other. */
+/** A file beside a stored one with an entry for each of its chunks, one after the other. */
 record ChunkList(Path path) {
-  static ChunkList of(Path stored) {
+  /** The list of SHA-256 digests. Nodes before 0.4.0 write it for every large file. */
+  static ChunkList digests(Path stored) {
     return new ChunkList(Path.of(stored + ".chunks"));
+  }
+
+  /** The list of {@linkplain FileChunks#checksum checksums}. */
+  static ChunkList checksums(Path stored) {
+    return new ChunkList(Path.of(stored + ".sums"));
   }
 
   boolean exists() {
     return Files.exists(path);
   }
 
-  /** The digests; none if the list is missing. */
+  /** The entries; none if the list is missing. */
   byte[] read() {
     try {
       return exists() ? Files.readAllBytes(path) : new byte[0];
@@ -27,11 +33,11 @@ record ChunkList(Path path) {
     }
   }
 
-  /** Replaces the list through a new draft, unless it has these digests. */
-  void write(byte[] digests, Supplier<Path> drafts) throws IOException {
-    if (!Arrays.equals(read(), digests)) {
+  /** Replaces the list through a new draft, unless it has these entries or there are none. */
+  void write(byte[] entries, Supplier<Path> drafts) throws IOException {
+    if (entries.length > 0 && !Arrays.equals(read(), entries)) {
       Path draft = drafts.get();
-      DurableFile.write(draft, digests);
+      DurableFile.write(draft, entries);
       AtomicFile.rename(draft, path);
     }
   }

@@ -3,9 +3,11 @@ package io.mycelium.distribution.file;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleLimits;
 import io.mycelium.distribution.bundle.ContentLayout;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.zip.CRC32C;
 
 /** How a file is cut into chunks for the data plane. */
 public final class FileChunks {
@@ -13,6 +15,7 @@ public final class FileChunks {
   private static final long HUGE_ABOVE_BYTES = 10L << 30;
   private static final int PAGE_BYTES = BundleLimits.MAX_CHUNKS * Digest.BYTES;
   private static final Digest NO_DIGEST = Digest.ofRaw(new byte[Digest.BYTES]);
+  private static final String CHECKSUM_PREFIX = "00".repeat(Digest.BYTES - Integer.BYTES);
 
   private FileChunks() {}
 
@@ -45,6 +48,26 @@ public final class FileChunks {
     return Digest.ofRaw(bytes);
   }
 
+  /**
+   * The entry for a chunk in a list of checksums: its CRC32C after zeros, as long as a digest. It
+   * detects damage at a small part of the cost, but no forgery, so a receiver also hashes the file.
+   */
+  static byte[] checksum(CRC32C ofChunk) {
+    return ByteBuffer.allocate(Digest.BYTES)
+        .putLong(Digest.BYTES - Long.BYTES, ofChunk.getValue())
+        .array();
+  }
+
+  /** Whether the first bytes of an array are the chunk with this digest or checksum. */
+  static boolean matches(Digest entry, byte[] bytes, int length) {
+    if (!entry.hex().startsWith(CHECKSUM_PREFIX)) {
+      return Digest.of(ByteBuffer.wrap(bytes, 0, length)).equals(entry);
+    }
+    CRC32C actual = new CRC32C();
+    actual.update(bytes, 0, length);
+    return Arrays.equals(checksum(actual), entry.bytes());
+  }
+
   /** The length of the digests of a file's chunks. */
   public static int digestsBytes(StoredFile file) {
     return (int) Math.ceilDiv(file.sizeBytes(), chunkBytes(file.sizeBytes())) * Digest.BYTES;
@@ -56,7 +79,7 @@ public final class FileChunks {
     return Arrays.copyOfRange(digests, from, Math.min(digests.length, from + PAGE_BYTES));
   }
 
-  /** The layout for the digests of the chunks, one after the other; empty for a wrong count. */
+  /** The layout for the digests or checksums of the chunks; empty for a wrong count. */
   public static Optional<ContentLayout> layout(StoredFile file, byte[] digests) {
     IntFunction<Digest> digestOf =
         chunk ->

@@ -28,8 +28,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads files from peers into a folder. A large file goes through the swarm and a cache of its
- * own, where other nodes can already get its chunks. Thread-safe.
+ * Downloads files from peers into a folder. A large file that many nodes want goes through the
+ * swarm and a cache of its own, where they can already get its chunks. Thread-safe.
  */
 public final class FileDownloads implements AutoCloseable {
   private final FileFolder folder;
@@ -52,8 +52,8 @@ public final class FileDownloads implements AutoCloseable {
   }
 
   /**
-   * The copies that arrive in order: of huge files, and of uploads to other nodes. They outlast a
-   * restart, until they are dropped as idle.
+   * The copies that arrive in order: all that do not go through the swarm. They outlast a restart,
+   * until they are dropped as idle.
    */
   public FileUploads early() {
     return early;
@@ -154,8 +154,9 @@ public final class FileDownloads implements AutoCloseable {
           "a node sent other bytes than those of file %s; try again"
               .formatted(copy.file().digest()));
     }
-    ByteArrayOutputStream chunks = new ByteArrayOutputStream();
-    layout.spans().forEach(span -> chunks.writeBytes(span.digest().bytes()));
+    ByteArrayOutputStream digests = new ByteArrayOutputStream();
+    layout.spans().forEach(span -> digests.writeBytes(span.digest().bytes()));
+    ChunkHash.Lists lists = new ChunkHash.Lists(hash.lists().checksums(), digests.toByteArray());
     Path draft = folder.newDraft();
     try {
       // Peers may be reading the cache's file.
@@ -164,7 +165,7 @@ public final class FileDownloads implements AutoCloseable {
       AtomicFile.rename(content, draft);
     }
     try {
-      folder.commit(new FileFolder.Verified(draft, copy, chunks.toByteArray()));
+      folder.commit(new FileFolder.Verified(draft, copy, lists));
     } finally {
       Files.deleteIfExists(draft);
     }
@@ -186,13 +187,11 @@ public final class FileDownloads implements AutoCloseable {
    */
   public Optional<SharedContent> share(Digest root) {
     Digest digest = FileChunks.root(root);
-    // The peer verifies the chunks, so no connection holds the long list of a huge file.
+    // The peer verifies the chunks, so no connection needs their list.
     return folder
         .find(digest)
         .map(FileCopy::file)
-        .filter(file -> FileChunks.isHuge(file.sizeBytes()))
         .map(file -> SharedContent.ofRange(folder.path(digest), 0, FileChunks.withoutDigests(file)))
-        .or(() -> folder.share(digest))
         .or(() -> cache().flatMap(cache -> cache.share(root)))
         .or(() -> Optional.ofNullable(beginnings.get(root)).map(Supplier::get));
   }

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ final class FileDraft implements AutoCloseable {
     this.folder = folder;
     this.path = path;
     this.sizeBytes = sizeBytes;
-    this.hash = new FileHash(sizeBytes, true);
+    this.hash = new FileHash(sizeBytes, false);
     boolean resumed = Files.exists(path);
     this.resumedBytes = resumed ? Files.size(path) : 0;
     this.room = folder.reserve(1, sizeBytes, resumedBytes);
@@ -66,13 +67,40 @@ final class FileDraft implements AutoCloseable {
     return found.size();
   }
 
-  /** Stores a copy of a file of this size. */
-  static StoredFile copy(FileFolder folder, Path file, long sizeBytes, Progress progress)
+  /** Stores a file of this size; {@code mayMove} is as in {@link FileStore#addAll}. */
+  static StoredFile store(
+      FileFolder folder, Path file, long sizeBytes, BooleanSupplier mayMove, Progress progress)
       throws IOException {
     folder.quota().admit(sizeBytes);
-    try (FileDraft draft = new FileDraft(folder, folder.newDraft(), sizeBytes)) {
-      FileHash.read(file, draft::append, progress);
+    Path path = folder.newDraft();
+    boolean isMoved = mayMove.getAsBoolean() && linked(path, file);
+    try (FileDraft draft = new FileDraft(folder, path, sizeBytes)) {
+      if (isMoved) {
+        Files.setPosixFilePermissions(path, InlineFiles.READ_ONLY.value());
+        draft.forceSoon();
+        FileHash.read(path, draft.hash::update, progress);
+      } else {
+        FileHash.read(file, draft::append, progress);
+      }
       return draft.commit(null, folder::newCopy);
+    } finally {
+      Files.deleteIfExists(path);
+    }
+  }
+
+  /**
+   * Gives a file with one name a second one. Unlike a rename, that leaves the original for another
+   * try. False across file systems, or where the links can't be counted.
+   */
+  private static boolean linked(Path draft, Path file) {
+    try {
+      if (!Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS).equals(1)) {
+        return false;
+      }
+      Files.createLink(draft, file);
+      return true;
+    } catch (IOException | UnsupportedOperationException _) {
+      return false;
     }
   }
 
@@ -105,8 +133,12 @@ final class FileDraft implements AutoCloseable {
     if (writtenBytes() - forcedBytes >= FORCE_EVERY_BYTES && forcing.isDone()) {
       awaitForce();
       forcedBytes = writtenBytes();
-      forcing = CompletableFuture.runAsync(this::force, Thread::startVirtualThread);
+      forceSoon();
     }
+  }
+
+  private void forceSoon() {
+    forcing = CompletableFuture.runAsync(this::force, Thread::startVirtualThread);
   }
 
   private void force() {
@@ -144,7 +176,7 @@ final class FileDraft implements AutoCloseable {
                   file.digest()));
     }
     awaitForce();
-    folder.commit(new FileFolder.Verified(path, times.apply(file), hash.chunks()));
+    folder.commit(new FileFolder.Verified(path, times.apply(file), hash.lists()));
     return file;
   }
 

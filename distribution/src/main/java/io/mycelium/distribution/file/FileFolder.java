@@ -6,14 +6,12 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.FreeSpace;
-import io.mycelium.distribution.cache.FreshlyVerified;
 import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -25,26 +23,22 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The complete files on the disk of one node. Thread-safe.
  *
  * <p>The file system is the only index, so memory does not grow with the files. A file is {@code
  * XX/DIGEST}; its modification time is the start of its retention, and its access time its last
- * use. The digests of a large file's chunks are in {@code DIGEST.chunks}, which can be rebuilt.
- * Where {@link FileCopy#lastStoredMs} differs, it is the time of the empty {@code DIGEST.stored}.
+ * use. A large file has {@link ChunkList}s beside it, which can be rebuilt. Where {@link
+ * FileCopy#lastStoredMs} differs, it is the time of the empty {@code DIGEST.stored}.
  */
 public final class FileFolder {
   /** How many groups of files there are: one for each first byte of a digest. */
@@ -59,7 +53,6 @@ public final class FileFolder {
   /** How much of small files one caller holds in memory, to force them together. */
   private static final int MAX_HELD_BYTES = 2 << 20;
 
-  private static final Logger LOG = LoggerFactory.getLogger(FileFolder.class);
   static final Pattern NAME = Pattern.compile("[0-9a-f]{64}");
 
   private final Path root;
@@ -67,7 +60,8 @@ public final class FileFolder {
   private final FileQuota quota;
   private final FileDeletions deletions;
   private final FileClaims claims = new FileClaims(this::nowMs);
-  private final FreshlyVerified fresh;
+  private final FileChecks checks = new FileChecks(this);
+  private final SharedForces forces = new SharedForces(FolderForce::force, FolderForce::mayShare);
   private final boolean forcesGroups;
   private final String draftPrefix = "drafts/" + UUID.randomUUID() + "-";
   private final AtomicLong draftCount = new AtomicLong();
@@ -79,7 +73,6 @@ public final class FileFolder {
     this.clock = clock;
     this.quota = new FileQuota(root, limits, freeSpace);
     this.deletions = new FileDeletions(root);
-    this.fresh = new FreshlyVerified(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
     try {
       deletions.forgetErasuresIfTimesChanged();
       FileTree.delete(root.resolve("drafts"));
@@ -113,8 +106,11 @@ public final class FileFolder {
     return root.resolve(draftPrefix + draftCount.incrementAndGet());
   }
 
+  /** A node that forms no groups makes no native calls. */
   FolderForce forceOf(int files) {
-    return forcesGroups ? FolderForce.open(root, files) : FolderForce.EACH;
+    return forcesGroups && (files >= FolderForce.MIN_FILES || forces.wasBusy())
+        ? FolderForce.open(root)
+        : FolderForce.EACH;
   }
 
   Path path(Digest digest) {
@@ -149,11 +145,12 @@ public final class FileFolder {
 
   /** See {@link FileStore#add}. */
   public StoredFile add(Path file) {
-    return addAll(List.of(file), _ -> {}, Progress.NONE).getFirst();
+    return addAll(List.of(file), () -> false, _ -> {}, Progress.NONE).getFirst();
   }
 
   /** See {@link FileStore#addAll}. {@code added} gets each file before the next one needs room. */
-  public List<StoredFile> addAll(List<Path> files, Consumer<StoredFile> added, Progress progress) {
+  public List<StoredFile> addAll(
+      List<Path> files, BooleanSupplier mayMove, Consumer<StoredFile> added, Progress progress) {
     List<StoredFile> stored = new ArrayList<>();
     Map<StoredFile, byte[]> small = new HashMap<>();
     long heldBytes = 0;
@@ -166,7 +163,7 @@ public final class FileFolder {
           small.put(stored.getLast(), content.get());
           heldBytes += FileQuota.blocks(sizeBytes);
         } else {
-          stored.add(FileDraft.copy(this, file, sizeBytes, progress));
+          stored.add(FileDraft.store(this, file, sizeBytes, mayMove, progress));
         }
         added.accept(stored.getLast());
         if (heldBytes >= MAX_HELD_BYTES || stored.size() == files.size()) {
@@ -181,21 +178,29 @@ public final class FileFolder {
     return stored;
   }
 
-  /** A complete draft, with the digests of its chunks. */
-  record Verified(Path draft, FileCopy copy, byte[] chunks) {}
+  /** A complete draft, with the lists of its chunks. */
+  record Verified(Path draft, FileCopy copy, ChunkHash.Lists chunks) {}
 
   /** Takes over a verified file. It replaces an equal one, which may be damaged. */
   void commit(Verified file) throws IOException {
     if (!file.copy().file().equals(EMPTY)) {
       var _ = file.draft().toFile().setReadOnly();
-      commit(List.of(file), FolderForce.EACH);
+      // A large file may take long, and so joins no group.
+      commit(List.of(file), DurableFile::forceAll);
     }
   }
 
-  /**
-   * The same for read-only drafts that are not empty. No file has its name before it is durable.
-   */
-  void commit(List<Verified> files, FolderForce disk) throws IOException {
+  /** The same for small read-only drafts that are not empty, together with other callers. */
+  void commit(List<Verified> files, FolderForce opened) throws IOException {
+    commit(files, paths -> forces.force(paths, opened));
+  }
+
+  private interface Force {
+    void force(List<Path> paths) throws IOException;
+  }
+
+  /** INVARIANT: no file has its name before it is durable. */
+  private void commit(List<Verified> files, Force disk) throws IOException {
     long nowMs = nowMs();
     for (Verified file : files) {
       setTimes(file.draft(), file.copy().keptBy(nowMs).keptAtMs());
@@ -242,7 +247,7 @@ public final class FileFolder {
     AtomicFile.rename(verified.draft(), path(file.digest()));
     quota.added(file.sizeBytes());
     before.ifPresent(old -> quota.removed(old.file().sizeBytes()));
-    noteVerified(file, verified.chunks());
+    checks.noteVerified(file, verified.chunks());
   }
 
   private void noteStored(FileCopy copy) throws IOException {
@@ -251,13 +256,6 @@ public final class FileFolder {
       FileDeletions.touch(note, copy.lastStoredMs());
     } else if (Files.exists(note)) {
       Files.delete(note);
-    }
-  }
-
-  private void noteVerified(StoredFile file, byte[] chunks) throws IOException {
-    if (!FileChunks.isSmall(file)) {
-      ChunkList.of(path(file.digest())).write(chunks, this::newDraft);
-      fresh.note(file.digest(), List.of(path(file.digest())));
     }
   }
 
@@ -331,13 +329,12 @@ public final class FileFolder {
     if (copy.isEmpty() || digest.equals(EMPTY.digest())) {
       return copy;
     }
-    List<Path> path = List.of(path(digest));
     try {
-      boolean verified = fresh.holds(digest, path);
+      boolean verified = checks.isFresh(digest);
       noteStored(copy.get());
-      setTimes(path.getFirst(), copy.get().keptAtMs());
+      setTimes(path(digest), copy.get().keptAtMs());
       if (verified) {
-        fresh.restamp(digest, path);
+        checks.restamp(digest);
       }
     } catch (IOException e) {
       throw FileStoreException.io("renew file " + digest, e);
@@ -345,64 +342,26 @@ public final class FileFolder {
     return copy;
   }
 
-  /** The path of a file that is hashed now, or was just now. A damaged copy is deleted. */
+  /** The path of a file that is checked now, or was just now. A damaged copy is deleted. */
   public Optional<Path> open(Digest digest) {
     return open(digest, Progress.NONE);
   }
 
-  /** The same with the progress of the hashing. */
+  /** The same with the progress of the check, which concurrent callers share. */
   public Optional<Path> open(Digest digest, Progress progress) {
-    try {
-      Path path = path(digest);
-      return renew(digest, 0).isPresent()
-              && (fresh.holds(digest, List.of(path)) || verify(digest, progress))
-          ? Optional.of(path)
-          : Optional.empty();
-    } catch (IOException e) {
-      throw FileStoreException.io("open file " + digest, e);
-    }
+    return renew(digest, 0)
+        .filter(copy -> checks.isSound(copy.file(), progress))
+        .map(_ -> path(digest));
   }
 
   /** Hashes a file; false if it is missing, or damaged and therefore deleted. */
   public boolean verify(Digest digest) {
-    return verify(digest, Progress.NONE);
+    return verify(digest, false, Progress.NONE);
   }
 
-  /** The same with its progress. */
-  public boolean verify(Digest digest, Progress progress) {
-    Optional<BasicFileAttributes> before = attributes(path(digest));
-    if (before.isEmpty()) {
-      return false;
-    }
-    try {
-      FileHash hash = new FileHash(before.get().size(), true);
-      FileHash.read(path(digest), hash::update, progress);
-      return verified(digest, before.get(), hash);
-    } catch (NoSuchFileException e) {
-      return false;
-    } catch (IOException e) {
-      throw FileStoreException.io("verify file " + digest, e);
-    }
-  }
-
-  private synchronized boolean verified(Digest digest, BasicFileAttributes read, FileHash hash)
-      throws IOException {
-    Optional<BasicFileAttributes> now = attributes(path(digest));
-    if (now.isEmpty() || !Objects.equals(now.get().fileKey(), read.fileKey())) {
-      // A file that has replaced this one meanwhile was verified.
-      return now.isPresent();
-    }
-    if (read.size() <= StoredFile.MAX_BYTES) {
-      StoredFile file = hash.finish();
-      if (file.digest().equals(digest)) {
-        noteVerified(file, hash.chunks());
-        return true;
-      }
-    }
-    LOG.warn("this node's copy of file {} is damaged, and is deleted", digest);
-    delete(digest, read.size());
-    deletions.noteDamage(digest, read.lastModifiedTime().toMillis());
-    return false;
+  /** The same with its progress; {@code digests} also lists the digests of its chunks. */
+  public boolean verify(Digest digest, boolean digests, Progress progress) {
+    return checks.verify(digest, digests, progress);
   }
 
   /** The files that work on this node is about to name. */
@@ -415,22 +374,20 @@ public final class FileFolder {
     return deletions;
   }
 
-  /** The digests of a file's chunks; none without the file, or if a huge one needs verifying. */
-  public byte[] chunks(StoredFile file) {
-    if (FileChunks.isSmall(file)) {
-      return file.digest().bytes();
-    }
-    ChunkList list = ChunkList.of(path(file.digest()));
-    if (!list.exists() && !FileChunks.isHuge(file.sizeBytes())) {
-      var _ = verify(file.digest());
-    }
-    return list.read();
+  /**
+   * The list of a file's chunks; empty without the file, or until {@link #verify} has built it.
+   *
+   * @param digests whether checksums will not do
+   */
+  public byte[] chunks(StoredFile file, boolean digests) {
+    return checks.chunks(file, digests);
   }
 
   /** Opens a file for reading by chunks, unverified. */
   public Optional<SharedContent> share(Digest digest) {
     Optional<ContentLayout> layout =
-        find(digest).flatMap(copy -> FileChunks.layout(copy.file(), chunks(copy.file())));
+        find(digest)
+            .flatMap(copy -> FileChunks.layout(copy.file(), checks.builtChunks(copy.file())));
     try {
       return layout.isEmpty()
           ? Optional.empty()
@@ -489,8 +446,9 @@ public final class FileFolder {
     }
   }
 
-  private void delete(Digest digest, long sizeBytes) throws IOException {
-    Files.deleteIfExists(ChunkList.of(path(digest)).path());
+  synchronized void delete(Digest digest, long sizeBytes) throws IOException {
+    Files.deleteIfExists(ChunkList.digests(path(digest)).path());
+    Files.deleteIfExists(ChunkList.checksums(path(digest)).path());
     Files.delete(path(digest));
     quota.removed(sizeBytes);
     Files.deleteIfExists(storedPath(digest));

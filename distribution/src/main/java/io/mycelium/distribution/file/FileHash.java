@@ -2,7 +2,6 @@ package io.mycelium.distribution.file;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -13,16 +12,15 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.concurrent.CompletableFuture;
 
-/** Computes the digest of a file and those of its chunks in one pass. For one thread at a time. */
+/**
+ * Computes the digest of a file and the lists of its chunks in one pass. For one thread at a time.
+ */
 final class FileHash {
   private static final int BUFFER_BYTES = 1 << 20;
 
-  private final long sizeBytes;
-  private final int chunkBytes;
   private final MessageDigest whole = Digest.sha256();
-  private final MessageDigest chunk = Digest.sha256();
-  private final ByteArrayOutputStream chunks = new ByteArrayOutputStream();
-  private final boolean ofChunks;
+  private final ChunkHash chunks;
+  private final boolean withDigests;
   private long hashedBytes;
 
   /** Takes the bytes of a file in order. */
@@ -31,11 +29,10 @@ final class FileHash {
     void accept(byte[] bytes, int length) throws IOException;
   }
 
-  /** With {@code ofChunks} false, it computes only the digest of the whole. */
-  FileHash(long sizeBytes, boolean ofChunks) {
-    this.sizeBytes = sizeBytes;
-    this.chunkBytes = FileChunks.chunkBytes(sizeBytes);
-    this.ofChunks = ofChunks && sizeBytes > chunkBytes;
+  /** Only {@code withDigests} of the chunks does it hash each byte twice. */
+  FileHash(long sizeBytes, boolean withDigests) {
+    this.withDigests = withDigests;
+    this.chunks = new ChunkHash(sizeBytes, withDigests);
   }
 
   /** Reads a file in constant memory, and follows no symbolic link. */
@@ -64,27 +61,16 @@ final class FileHash {
   }
 
   void update(byte[] bytes, int length) {
-    if (ofChunks) {
+    if (withDigests) {
       CompletableFuture<Void> beside =
-          CompletableFuture.runAsync(() -> updateChunks(bytes, length));
+          CompletableFuture.runAsync(() -> chunks.update(bytes, length));
       whole.update(bytes, 0, length);
       beside.join();
     } else {
       whole.update(bytes, 0, length);
+      chunks.update(bytes, length);
     }
     hashedBytes += length;
-  }
-
-  private void updateChunks(byte[] bytes, int length) {
-    int at = 0;
-    while (at < length) {
-      int part = (int) Math.min(length - at, chunkBytes - (hashedBytes + at) % chunkBytes);
-      chunk.update(bytes, at, part);
-      at += part;
-      if ((hashedBytes + at) % chunkBytes == 0 || hashedBytes + at == sizeBytes) {
-        chunks.writeBytes(chunk.digest());
-      }
-    }
   }
 
   long hashedBytes() {
@@ -96,8 +82,7 @@ final class FileHash {
     return new StoredFile(Digest.ofRaw(whole.digest()), hashedBytes);
   }
 
-  /** The digests of the chunks, one after the other; none for a small file. */
-  byte[] chunks() {
-    return chunks.toByteArray();
+  ChunkHash.Lists lists() {
+    return chunks.lists();
   }
 }

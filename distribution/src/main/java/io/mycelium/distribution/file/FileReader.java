@@ -1,6 +1,5 @@
 package io.mycelium.distribution.file;
 
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.source.Source;
@@ -17,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 public final class FileReader {
   /** How long a peer may take for a chunk, or to connect. */
   private static final Duration CHUNK_LIMIT = Duration.ofSeconds(20);
+
+  /** Keeps a link with a long round trip busy. */
+  private static final int CHUNKS_AHEAD = 8;
 
   private final ContentLayout layout;
   private final long end;
@@ -94,11 +96,11 @@ public final class FileReader {
               throw new SourceException("it has only a part of " + layout.name());
             }
           });
-      session.request(chunkAt(position));
+      int requested = chunkAt(position);
       while (!isDone()) {
         int chunk = chunkAt(position);
-        if (chunk < chunkAt(end - 1)) {
-          session.request(chunk + 1);
+        while (requested <= Math.min(chunk + CHUNKS_AHEAD, chunkAt(end - 1))) {
+          session.request(requested++);
         }
         inTime(session, () -> receive(session, chunk));
         if (!write(chunk)) {
@@ -135,9 +137,7 @@ public final class FileReader {
 
   private boolean write(int chunk) throws IOException {
     ContentLayout.Span span = layout.span(chunk);
-    if (verifies
-        && !Digest.of(ByteBuffer.wrap(buffer.array(), 0, span.lengthBytes()))
-            .equals(span.digest())) {
+    if (verifies && !FileChunks.matches(span.digest(), buffer.array(), span.lengthBytes())) {
       return false;
     }
     long until = Math.min(end, span.offset() + span.lengthBytes());

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The fleet's files, as one node uses them. All methods are thread-safe, block, end on an
@@ -20,8 +21,13 @@ public interface FileStore {
    */
   StoredFile add(Path file);
 
-  /** Like {@link #add} for each file, in the same order; small files are forced together. */
-  default List<StoredFile> addAll(List<Path> files, Progress ofEach) {
+  /**
+   * Like {@link #add} for each file, in the same order; small files are forced together.
+   *
+   * @param mayMove whether no process can write these files any more. The store may then take a
+   *     large one instead of a copy, so the caller may only read and delete it.
+   */
+  default List<StoredFile> addAll(List<Path> files, BooleanSupplier mayMove, Progress ofEach) {
     return files.stream().map(this::add).toList();
   }
 
@@ -60,6 +66,9 @@ public interface FileStore {
    */
   Path fetch(StoredFile file, Progress progress);
 
-  /** How many bytes of these files each node has; nodes with none, or no answer, are left out. */
+  /**
+   * How many bytes of these files each node has, or a worker probably has. Nodes with none, or no
+   * answer, are left out.
+   */
   Map<NodeId, Long> holders(Collection<StoredFile> files);
 }

@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
@@ -21,9 +24,10 @@ import java.util.regex.Pattern;
  */
 final class FolderForce implements AutoCloseable {
   /** Forces each file by itself. */
-  static final FolderForce EACH = new FolderForce(-1);
+  static final FolderForce EACH = new FolderForce(-1, 0);
 
-  private static final int MIN_FILES = 16;
+  static final int MIN_FILES = 16;
+  private static final AtomicLong OPENED = new AtomicLong();
 
   /** Writing this much of other programs' data takes about as long as forcing one file. */
   private static final long DIRTY_KIB_PER_FILE = 256;
@@ -46,8 +50,15 @@ final class FolderForce implements AutoCloseable {
 
   private final int descriptor;
 
-  private FolderForce(int descriptor) {
+  /** Rises with each opening. */
+  private final long order;
+
+  /** A descriptor reports an error once, so it can't vouch for the files of a later group. */
+  private volatile boolean hasFailed;
+
+  private FolderForce(int descriptor, long order) {
     this.descriptor = descriptor;
+    this.order = order;
   }
 
   /** Whether {@code syncfs} is safe for this folder. */
@@ -69,14 +80,12 @@ final class FolderForce implements AutoCloseable {
         && FILE_SYSTEMS.contains(fileSystem);
   }
 
-  /** For so many files below a folder that {@link #isSafe(Path)}. */
-  static FolderForce open(Path folder, int files) {
+  /** For files below a folder that {@link #isSafe(Path)}. */
+  static FolderForce open(Path folder) {
     try (Arena arena = Arena.ofConfined()) {
-      return files >= MIN_FILES && isCheaper(files, Files.readString(Path.of("/proc/meminfo")))
-          ? new FolderForce(Calls.OPEN.call(arena.allocateFrom(folder.toString()), O_CLOEXEC))
-          : EACH;
-    } catch (IOException _) {
-      return EACH;
+      int descriptor = Calls.OPEN.call(arena.allocateFrom(folder.toString()), O_CLOEXEC);
+      // Counted after the call, so the first in this order was open before any other one's writes.
+      return new FolderForce(descriptor, OPENED.incrementAndGet());
     }
   }
 
@@ -88,20 +97,44 @@ final class FolderForce implements AutoCloseable {
   }
 
   /**
-   * Forces files or folders. An error of {@code syncfs} may be that of any file, so each is asked.
+   * Forces files or folders, whose writers have opened these. An error of {@code syncfs} may be
+   * that of any file, so each is asked then.
    */
-  void force(List<Path> paths) throws IOException {
+  static void force(List<Path> paths, List<FolderForce> opened) throws IOException {
+    FolderForce first = Collections.min(opened, Comparator.comparingLong(each -> each.order));
+    boolean isWorth =
+        opened.size() > 1 ? first.isUsable() && paths.size() > 2 : first.isWorth(paths.size());
     // Without a journal, ext4 writes metadata after syncfs has flushed the disk's cache.
-    DurableFile.forceAll(
-        descriptor >= 0 && paths.size() > 1 && sync() ? paths.subList(0, 1) : paths);
+    DurableFile.forceAll(isWorth && first.sync() ? paths.subList(0, 1) : paths);
+  }
+
+  /** Whether a group of several writers would take one {@code syncfs} now. */
+  boolean mayShare() {
+    return isWorth(MIN_FILES);
+  }
+
+  private boolean isUsable() {
+    return descriptor >= 0 && !hasFailed;
+  }
+
+  private boolean isWorth(int files) {
+    try {
+      return isUsable()
+          && files >= MIN_FILES
+          && isCheaper(files, Files.readString(Path.of("/proc/meminfo")));
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /** On a platform thread, since a native call would block a virtual thread's carrier. */
   private boolean sync() {
-    return CompletableFuture.supplyAsync(
-                () -> Calls.SYNCFS.call(descriptor), Thread.ofPlatform().daemon()::start)
-            .join()
-        == 0;
+    hasFailed =
+        CompletableFuture.supplyAsync(
+                    () -> Calls.SYNCFS.call(descriptor), Thread.ofPlatform().daemon()::start)
+                .join()
+            != 0;
+    return !hasFailed;
   }
 
   @Override

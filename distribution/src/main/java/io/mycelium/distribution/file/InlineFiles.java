@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,7 +34,7 @@ public final class InlineFiles {
 
   private static final Set<StandardOpenOption> NEW =
       Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-  private static final FileAttribute<?> READ_ONLY =
+  static final FileAttribute<Set<PosixFilePermission>> READ_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r--r--r--"));
 
   private InlineFiles() {}
@@ -132,7 +133,7 @@ public final class InlineFiles {
         FolderForce disk = folder.forceOf(files.size())) {
       for (StoredFile file : files) {
         Path draft = folder.newDraft();
-        drafts.add(new FileFolder.Verified(draft, times.apply(file), new byte[0]));
+        drafts.add(new FileFolder.Verified(draft, times.apply(file), ChunkHash.Lists.NONE));
         try (OutputStream out = Channels.newOutputStream(FileChannel.open(draft, NEW, READ_ONLY))) {
           out.write(Objects.requireNonNull(contents.get(file)));
         }

@@ -5,7 +5,8 @@
  * <p>This package has one node's part. Bytes arrive in a {@code FileDraft}, from a local file, from
  * {@code FileUploads} or from {@code FileDownloads}, or in a group of {@code InlineFiles}, and
  * enter the {@code FileFolder} by a rename once they are verified and on disk. {@code FileChunks}
- * presents a file to the swarm and the data plane as content in chunks, like a bundle.
+ * presents a file to the swarm and the data plane as content in chunks, like a bundle. {@code
+ * FileChecks} detects damaged copies, and {@code SharedForces} is the group commit of small files.
  *
  * <p>A <em>huge</em> file has more than 10 GiB. Nodes before 0.4.0 refuse its size, so {@code
  * FileQuota.admit} asks the version gate. It may have more chunks than the swarm handles, so it is

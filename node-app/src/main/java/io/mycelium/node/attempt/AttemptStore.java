@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -228,8 +229,10 @@ public final class AttemptStore {
    *
    * @param found the files, in the order of their names
    * @param wait whether to wait for nodes that do not answer
+   * @param mayMove as in {@link FileStore#addAll}
    */
-  List<TaskFile> collect(TaskId task, Map<String, Path> found, boolean wait, Steps steps) {
+  List<TaskFile> collect(
+      TaskId task, Map<String, Path> found, boolean wait, BooleanSupplier mayMove, Steps steps) {
     if (found.isEmpty()) {
       return List.of();
     }
@@ -248,7 +251,7 @@ public final class AttemptStore {
       // A huge file passes the version gate, which may have to be waited for.
       run.accept(
           () -> {
-            Iterator<StoredFile> added = addOutputs(task, paths, bytes).iterator();
+            Iterator<StoredFile> added = addOutputs(task, paths, mayMove, bytes).iterator();
             names.forEach(name -> outputs.add(TaskFile.of(name, added.next())));
           });
     }
@@ -286,7 +289,7 @@ public final class AttemptStore {
     try {
       Path file = Files.createTempFile(root, "list", null);
       try {
-        var _ = addOutputs(task, List.of(Files.write(file, list)), Progress.NONE);
+        var _ = addOutputs(task, List.of(Files.write(file, list)), () -> false, Progress.NONE);
       } finally {
         Files.delete(file);
       }
@@ -308,9 +311,10 @@ public final class AttemptStore {
     }
   }
 
-  private List<StoredFile> addOutputs(TaskId task, List<Path> outputs, Progress bytes) {
+  private List<StoredFile> addOutputs(
+      TaskId task, List<Path> outputs, BooleanSupplier mayMove, Progress bytes) {
     try {
-      List<StoredFile> added = files.addAll(outputs, bytes);
+      List<StoredFile> added = files.addAll(outputs, mayMove, bytes);
       files.claims().addOutputs(task.value(), added);
       return added;
     } catch (FileStoreException e) {

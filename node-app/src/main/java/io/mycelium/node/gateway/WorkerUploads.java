@@ -1,6 +1,7 @@
 package io.mycelium.node.gateway;
 
 import io.mycelium.actors.agent.file.FileJobs;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
@@ -19,14 +20,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Takes the outputs and logs of workers into the fleet's files. */
 public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore files) {
   private static final Duration WORKING_EVERY = Upload.LIMIT.dividedBy(10);
 
-  /** Serves a link until it fails or stays idle. Blocks. */
-  public void serve(Link link) throws IOException {
+  /** Serves a link until it fails or stays idle; {@code taken} gets each large file. Blocks. */
+  public void serve(Link link, Consumer<Digest> taken) throws IOException {
     try (link) {
       while (true) {
         Upload.Offer offer =
@@ -35,7 +37,7 @@ public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore fi
         List<StoredFile> group = offer.group();
         try {
           if (group == null) {
-            take(new StoredFile(offer.digest(), offer.sizeBytes()), link);
+            take(new StoredFile(offer.digest(), offer.sizeBytes()), link, taken);
           } else {
             take(group, link);
           }
@@ -47,7 +49,7 @@ public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore fi
     }
   }
 
-  private void take(StoredFile file, Link link) throws IOException {
+  private void take(StoredFile file, Link link, Consumer<Digest> taken) throws IOException {
     long stored = patiently(file, link, () -> resume(file));
     answer(link, new Upload(stored, null, "", null));
     // Another upload of the same file may be ahead, and then these parts are ignored.
@@ -69,6 +71,7 @@ public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore fi
               files.keep(List.of(file));
               return file.sizeBytes();
             });
+    taken.accept(file.digest());
     answer(link, new Upload(kept, null, "", null));
   }
 

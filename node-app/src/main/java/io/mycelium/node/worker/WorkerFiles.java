@@ -94,12 +94,12 @@ public final class WorkerFiles implements FileStore {
 
   @Override
   public StoredFile add(Path file) {
-    return addAll(List.of(file), Progress.NONE).getFirst();
+    return addAll(List.of(file), () -> false, Progress.NONE).getFirst();
   }
 
   @Override
-  public List<StoredFile> addAll(List<Path> files, Progress ofEach) {
-    return folder.addAll(files, file -> unsent.add(file.digest()), ofEach);
+  public List<StoredFile> addAll(List<Path> files, BooleanSupplier mayMove, Progress ofEach) {
+    return folder.addAll(files, mayMove, file -> unsent.add(file.digest()), ofEach);
   }
 
   @Override

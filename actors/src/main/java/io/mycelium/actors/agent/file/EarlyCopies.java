@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.file;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileReader;
@@ -15,17 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the second copy of a large file during its upload. The node that will be ordered to take
- * the file downloads its beginning step by step, and at that order only the rest. After any failure
- * here, the order has the whole file downloaded. A huge file always arrives this way. Thread-safe.
+ * the file downloads its beginning step by step, and at that order only the rest. Other files
+ * arrive in order too, unless they go through the swarm. Thread-safe.
  */
 public final class EarlyCopies {
-  private static final Logger LOG = LoggerFactory.getLogger(EarlyCopies.class);
-
   /** Each step takes a connection, so there are few. */
   private static final int MAX_STEPS = 32;
 
@@ -93,7 +90,7 @@ public final class EarlyCopies {
             () -> {
               places.acquireUninterruptibly();
               try {
-                read(file, beginning, holders);
+                read(downloads.early().continuing(file, beginning), beginning, holders);
               } finally {
                 places.release();
               }
@@ -102,29 +99,8 @@ public final class EarlyCopies {
   }
 
   /**
-   * Downloads the rest of a file whose beginning is here; false if the file is then still missing.
-   */
-  boolean finish(StoredFile file, List<NodeId> holders) {
-    if (!downloads.early().isOpen(file)) {
-      return false;
-    }
-    try {
-      // A step that still runs is joined first.
-      while (!fetcher.folder().has(file)) {
-        var _ = FileJobs.await(taking.start(file, () -> read(file, file, holders)), STEP_EVERY);
-      }
-      return true;
-    } catch (FileStoreException e) {
-      LOG.debug("the early copy of file {} is given up", file.digest(), e);
-      return false;
-    } finally {
-      downloads.early().drop(file);
-    }
-  }
-
-  /**
-   * Downloads a file in order, after any beginning that is here. What has arrived outlasts a
-   * failure until it is dropped as idle.
+   * Downloads a file in order, after any beginning that is here. The part of a huge file that has
+   * arrived outlasts a failure, until it is dropped as idle.
    */
   void complete(FileCopy copy, List<NodeId> holders, Progress progress) {
     StoredFile file = copy.file();
@@ -139,6 +115,9 @@ public final class EarlyCopies {
         var _ = FileJobs.await(taking.start(file, rest), STEP_EVERY);
       }
     } catch (FileStoreException e) {
+      if (!FileChunks.isHuge(file.sizeBytes())) {
+        downloads.early().drop(file);
+      }
       // The wrong bytes are deleted, so the next try begins anew.
       throw e.reason() == FileStoreException.Reason.INVALID
           ? new FileStoreException(
@@ -147,10 +126,6 @@ public final class EarlyCopies {
               e)
           : e;
     }
-  }
-
-  private void read(StoredFile file, StoredFile source, List<NodeId> holders) {
-    read(downloads.early().continuing(file, source), source, holders);
   }
 
   private void read(FileReader reader, StoredFile source, List<NodeId> holders) {

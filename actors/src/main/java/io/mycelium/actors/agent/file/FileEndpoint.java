@@ -45,8 +45,15 @@ public final class FileEndpoint {
         ActorRef<Reply> replyTo)
         implements Command {}
 
-    /** Asks for a page of the digests of a large file's chunks, {@code from} this byte on. */
-    record AskChunks(StoredFile file, @Added @Nullable Integer from, ActorRef<Reply> replyTo)
+    /**
+     * Asks for a page of the digests of a large file's chunks, {@code from} this byte on. With
+     * {@code checksums}, those will do; a node before 0.4.0 ignores that.
+     */
+    record AskChunks(
+        StoredFile file,
+        @Added @Nullable Integer from,
+        @Added @Nullable Boolean checksums,
+        ActorRef<Reply> replyTo)
         implements Command {}
 
     /** Asks whether a file of this size, above 10 GiB, fits. */
@@ -73,8 +80,21 @@ public final class FileEndpoint {
 
   /** The replies. */
   public sealed interface Reply extends WireMessage {
-    /** The copies on the node's disk. To {@code Take}, none means that the download goes on. */
-    record Copies(List<FileCopy> copies, @Added @Nullable List<byte[]> contents) implements Reply {}
+    /**
+     * The copies on the node's disk. To {@code Take}, none means that the download goes on.
+     *
+     * @param onWorkers the workers that probably have the large ones; null for none
+     */
+    record Copies(
+        List<FileCopy> copies,
+        @Added @Nullable List<byte[]> contents,
+        @Added @Nullable List<WorkerCopies.Copy> onWorkers)
+        implements Reply {
+      /** Without hints. */
+      public Copies(List<FileCopy> copies, @Nullable List<byte[]> contents) {
+        this(copies, contents, null);
+      }
+    }
 
     /** The digests, one after the other; none if the node lacks the file. */
     record Chunks(byte[] digests) implements Reply {}
@@ -119,10 +139,11 @@ public final class FileEndpoint {
         });
   }
 
-  private static Reply copies(Command.AskCopies ask, FileFolder folder) {
+  private static Reply copies(Command.AskCopies ask, FileFolder folder, WorkerCopies workers) {
     List<FileCopy> copies = FilePeers.copies(folder, ask.digests(), ask.renew());
     if (!Objects.requireNonNullElse(ask.inline(), false)) {
-      return new Reply.Copies(copies, null);
+      List<WorkerCopies.Copy> hints = ask.renew() ? List.of() : workers.of(ask.digests());
+      return new Reply.Copies(copies, null, hints.isEmpty() ? null : hints);
     }
     return new Reply.Copies(
         copies,
@@ -135,13 +156,12 @@ public final class FileEndpoint {
 
   private static Reply chunks(Command.AskChunks ask, FileFetcher fetcher) {
     StoredFile file = ask.file();
-    byte[] digests = fetcher.folder().chunks(file);
-    if (FileChunks.isHuge(file.sizeBytes())
-        && digests.length != FileChunks.digestsBytes(file)
-        && fetcher.folder().has(file)) {
-      throw fetcher.huge().rebuildChunks(file);
+    boolean digests = !Objects.requireNonNullElse(ask.checksums(), false);
+    byte[] list = fetcher.folder().chunks(file, digests);
+    if (list.length != FileChunks.digestsBytes(file) && fetcher.folder().has(file)) {
+      list = fetcher.huge().buildChunks(file, digests);
     }
-    return new Reply.Chunks(FileChunks.page(digests, Objects.requireNonNullElse(ask.from(), 0)));
+    return new Reply.Chunks(FileChunks.page(list, Objects.requireNonNullElse(ask.from(), 0)));
   }
 
   private static List<FileCopy> taken(Command.Take take, FileFetcher fetcher) {
@@ -168,7 +188,7 @@ public final class FileEndpoint {
     FileFolder folder = fetcher.folder();
     try {
       return switch (command) {
-        case Command.AskCopies ask -> copies(ask, folder);
+        case Command.AskCopies ask -> copies(ask, folder, fetcher.workers());
         case Command.AskChunks ask -> chunks(ask, fetcher);
         case Command.AskRoom ask -> fetcher.huge().room(ask.sizeBytes());
         case Command.Take take -> new Reply.Copies(taken(take, fetcher), null);

@@ -5,6 +5,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.SharedContent;
+import io.mycelium.distribution.download.PeerFinder;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileCopy;
@@ -39,11 +40,15 @@ public final class FileFetcher {
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
   private static final int MAX_TRIES = 4;
 
+  /** Each of two holders serves one node at its full rate. */
+  private static final int MIN_SWARM_NODES = 3;
+
   private final FilePeers peers;
   private final FileDownloads downloads;
   private final Function<List<NodeId>, Peers> sources;
   private final EarlyCopies early;
   private final HugeFiles huge;
+  private final WorkerCopies workers = new WorkerCopies();
   private final FileJobs jobs = new FileJobs();
   private final Map<StoredFile, Long> verifiedBytes = new ConcurrentHashMap<>();
 
@@ -70,6 +75,11 @@ public final class FileFetcher {
   /** The second copies that are made during uploads. */
   public EarlyCopies early() {
     return early;
+  }
+
+  /** The files of workers, as far as this member has seen them. */
+  public WorkerCopies workers() {
+    return workers;
   }
 
   FilePeers peers() {
@@ -122,10 +132,13 @@ public final class FileFetcher {
         () -> {
           places.acquireUninterruptibly();
           try {
-            if (isHuge) {
-              early.complete(copy, holders, (verified, _) -> verifiedBytes.put(file, verified));
-            } else if (!early.finish(file, holders) && !folder().has(file)) {
-              download(copy, holders);
+            if (folder().has(file)) {
+              return;
+            }
+            if (FileChunks.isSmall(file)) {
+              downloadSmall(copy, holders);
+            } else {
+              downloadLarge(copy, holders);
             }
           } finally {
             verifiedBytes.remove(file);
@@ -134,7 +147,39 @@ public final class FileFetcher {
         });
   }
 
-  private void download(FileCopy copy, List<NodeId> holders) {
+  private void downloadLarge(FileCopy copy, List<NodeId> holders) {
+    StoredFile file = copy.file();
+    Progress progress = (verified, _) -> verifiedBytes.put(file, verified);
+    if (!downloads.early().hasBegun(file.sizeBytes())) {
+      // Before any request, since a worker that asks for the chunks counts as having the file.
+      folder().reserve(1, file.sizeBytes(), 0).close();
+    }
+    swarmLayout(file, holders)
+        .ifPresentOrElse(
+            layout -> downloads.download(copy, layout, finder(file, holders), progress),
+            () -> early.complete(copy, holders, progress));
+  }
+
+  /** The swarm hashes each byte twice, so it is used only if it relieves the holders. */
+  private Optional<ContentLayout> swarmLayout(StoredFile file, List<NodeId> holders) {
+    if (FileChunks.isHuge(file.sizeBytes())
+        || downloads.early().isOpen(file)
+        || finder(file, holders).find().fetching().size() < MIN_SWARM_NODES) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(peers.layout(file, holders, true));
+    } catch (FileStoreException _) {
+      // The holders are still hashing the chunks; the download in order reports other failures.
+      return Optional.empty();
+    }
+  }
+
+  private PeerFinder finder(StoredFile file, List<NodeId> holders) {
+    return sources.apply(holders).finder(FileChunks.root(file.digest()), RateClass.NORMAL);
+  }
+
+  private void downloadSmall(FileCopy copy, List<NodeId> holders) {
     StoredFile file = copy.file();
     byte[] inline =
         holders.stream()
@@ -147,14 +192,6 @@ public final class FileFetcher {
       return;
     }
     ContentLayout layout = peers.layout(file, holders);
-    if (!FileChunks.isSmall(file)) {
-      downloads.download(
-          copy,
-          layout,
-          sources.apply(holders).finder(layout.root(), RateClass.NORMAL),
-          (verified, _) -> verifiedBytes.put(file, verified));
-      return;
-    }
     // One chunk needs no scheduler and no record for resuming, which would cost more than it does.
     ByteArrayOutputStream bytes = new ByteArrayOutputStream((int) file.sizeBytes());
     try {
@@ -200,12 +237,7 @@ public final class FileFetcher {
     int tries = 0;
     while (tries < MAX_TRIES && !Thread.currentThread().isInterrupted()) {
       long before = reader.position();
-      for (Source source :
-          sources
-              .apply(holders)
-              .finder(FileChunks.root(file.digest()), RateClass.NORMAL)
-              .find()
-              .peers()) {
+      for (Source source : finder(file, holders).find().peers()) {
         try {
           reader.from(source);
           return;

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +66,11 @@ public record FilePeers(
         NodeId node, Function<ActorRef<Reply>, Command> request, Duration limit);
   }
 
-  /** Which nodes have which files, and which nodes have answered. */
-  public record Survey(Map<Digest, Map<NodeId, FileCopy>> copies, Set<NodeId> answered) {
+  /** Which members have which files, which have answered, and their hints about workers. */
+  public record Survey(
+      Map<Digest, Map<NodeId, FileCopy>> copies,
+      Set<NodeId> answered,
+      Set<WorkerCopies.Copy> onWorkers) {
     /** The nodes that have the file in its size. */
     public Set<NodeId> holders(StoredFile file) {
       return holders(file, Long.MIN_VALUE);
@@ -105,7 +109,8 @@ public record FilePeers(
   /** Asks this node and every reachable one; {@code renew} counts the files as stored now. */
   public Survey survey(List<Digest> digests, boolean renew, Duration limit) {
     FileNodes now = nodes.get();
-    Survey survey = new Survey(new HashMap<>(), new HashSet<>(now.reachable().keySet()));
+    Survey survey =
+        new Survey(new HashMap<>(), new HashSet<>(now.reachable().keySet()), new HashSet<>());
     for (List<Digest> batch :
         digests.stream().gather(Gatherers.windowFixed(MAX_DIGESTS)).toList()) {
       Map<NodeId, CompletionStage<Reply>> asked = new HashMap<>();
@@ -124,7 +129,8 @@ public record FilePeers(
           CompletableFuture.completedStage(new Reply.Copies(copies(folder, batch, renew), null)));
       asked.forEach(
           (node, reply) -> {
-            if (await(reply) instanceof Reply.Copies(List<FileCopy> copies, _)) {
+            if (await(reply) instanceof Reply.Copies(List<FileCopy> copies, _, var hints)) {
+              survey.onWorkers().addAll(Objects.requireNonNullElse(hints, List.of()));
               copies.forEach(
                   copy ->
                       survey
@@ -189,10 +195,15 @@ public record FilePeers(
 
   /** The layout of a file, by this node's copy or by the first holder that knows it. */
   ContentLayout layout(StoredFile file, Collection<NodeId> holders) {
-    Optional<ContentLayout> layout = FileChunks.layout(file, folder.chunks(file));
+    return layout(file, holders, false);
+  }
+
+  /** The same with the {@code digests} of its chunks, which the swarm needs, or else checksums. */
+  ContentLayout layout(StoredFile file, Collection<NodeId> holders, boolean digests) {
+    Optional<ContentLayout> layout = FileChunks.layout(file, folder.chunks(file, digests));
     String reason = "it does not answer";
     for (Iterator<NodeId> nodes = holders.iterator(); layout.isEmpty() && nodes.hasNext(); ) {
-      Reply reply = chunks(nodes.next(), file);
+      Reply reply = chunks(nodes.next(), file, digests);
       if (reply instanceof Reply.Chunks chunks) {
         layout = FileChunks.layout(file, chunks.digests());
       } else if (reply instanceof Reply.Failed failed) {
@@ -209,12 +220,13 @@ public record FilePeers(
   }
 
   /** All pages of the digests that a node has, or its failure. */
-  private Reply chunks(NodeId node, StoredFile file) {
+  private Reply chunks(NodeId node, StoredFile file, boolean digests) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (true) {
       Integer from = all.size() == 0 ? null : all.size();
       Reply reply =
-          await(line.ask(node, to -> new Command.AskChunks(file, from, to), ANSWER_LIMIT));
+          await(
+              line.ask(node, to -> new Command.AskChunks(file, from, !digests, to), ANSWER_LIMIT));
       if (!(reply instanceof Reply.Chunks page) || page.digests().length == 0) {
         return reply;
       }

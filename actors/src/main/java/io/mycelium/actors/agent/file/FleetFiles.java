@@ -21,12 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /** The fleet's files, as one node uses them. */
@@ -45,8 +47,8 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   }
 
   @Override
-  public List<StoredFile> addAll(List<Path> files, Progress ofEach) {
-    return peers.folder().addAll(files, _ -> {}, ofEach);
+  public List<StoredFile> addAll(List<Path> files, BooleanSupplier mayMove, Progress ofEach) {
+    return peers.folder().addAll(files, mayMove, _ -> {}, ofEach);
   }
 
   @Override
@@ -203,9 +205,15 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
     Map<NodeId, Long> bytes = new HashMap<>();
     if (!sought.isEmpty()) {
       FilePeers.Survey survey = peers.survey(digests(sought), false, HOLDERS_LIMIT);
-      sought.forEach(
-          file ->
-              survey.holders(file).forEach(node -> bytes.merge(node, file.sizeBytes(), Long::sum)));
+      Set<WorkerCopies.Copy> hints = new HashSet<>(survey.onWorkers());
+      hints.addAll(fetcher.workers().of(digests(sought)));
+      Map<Digest, List<WorkerCopies.Copy>> onWorkers =
+          hints.stream().collect(Collectors.groupingBy(WorkerCopies.Copy::digest));
+      for (StoredFile file : sought) {
+        Set<NodeId> nodes = new HashSet<>(survey.holders(file));
+        onWorkers.getOrDefault(file.digest(), List.of()).forEach(copy -> nodes.add(copy.worker()));
+        nodes.forEach(node -> bytes.merge(node, file.sizeBytes(), Long::sum));
+      }
     }
     return bytes;
   }

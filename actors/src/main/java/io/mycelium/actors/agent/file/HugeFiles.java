@@ -16,8 +16,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * The checks for files above 10 GiB, which take longer to hash or send than a request may last.
- * Thread-safe; all methods block.
+ * The checks for files that take longer to hash or send than a request may last, as all above 10
+ * GiB do. Thread-safe; all methods block.
  */
 public final class HugeFiles {
   private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
@@ -93,13 +93,17 @@ public final class HugeFiles {
 
   /** Starts to verify this node's copy, which deletes a damaged one or mends its list of chunks. */
   Future<Void> verifySoon(StoredFile file) {
-    return start(file, seen -> peers.folder().verify(file.digest(), seen));
+    return start(file, seen -> peers.folder().verify(file.digest(), false, seen));
   }
 
-  /** Starts to rebuild the list of chunks that a restored copy lacks, and says so. */
-  FileStoreException rebuildChunks(StoredFile file) {
-    var _ = verifySoon(file);
-    return new FileStoreException(
+  /** Builds a list of chunks that a copy lacks; fails with the progress while that goes on. */
+  byte[] buildChunks(StoredFile file, boolean digests) {
+    if (FileJobs.await(
+        start(file, seen -> peers.folder().verify(file.digest(), digests, seen)),
+        FileFetcher.TAKE_WAIT)) {
+      return peers.folder().chunks(file, digests);
+    }
+    throw new FileStoreException(
         Reason.UNAVAILABLE,
         "a node is verifying its copy, and has read %d of %d MiB"
             .formatted(hashedBytes.getOrDefault(file, 0L) >> 20, file.sizeBytes() >> 20));

@@ -6,7 +6,7 @@
  * ({@code FleetFiles}); {@code FileNodes} chooses that node. {@code FileGroups} moves small files
  * in messages, and {@code EarlyCopies} a large one during its upload. {@code FileEndpoint} answers
  * these requests. {@code FileKeeper} goes through a node's files, replaces lost copies, and deletes
- * what no retention and no open task needs.
+ * what no retention and no open task needs. {@code WorkerCopies} tells placement about workers.
  */
 @NullMarked
 package io.mycelium.actors.agent.file;

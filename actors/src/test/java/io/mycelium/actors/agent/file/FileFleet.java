@@ -34,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +81,9 @@ final class FileFleet implements AutoCloseable {
 
   /** Whether each further node has a zone of its own, and budgets. */
   volatile boolean metered;
+
+  /** Whether each download finds that many nodes want its file. */
+  volatile boolean crowded;
 
   volatile Duration healAfter = Duration.ZERO;
   volatile long budgetBytes = 1000;
@@ -184,7 +188,7 @@ final class FileFleet implements AutoCloseable {
                                   Duration.ofSeconds(2)))
                       .map(peer -> metered ? new MeteredPeer(peer, budget) : peer)
                       .toList(),
-                  List.of());
+                  crowded ? Collections.nCopies(3, id) : List.of());
     }
 
     boolean has(StoredFile file) {
@@ -243,6 +247,8 @@ final class FileFleet implements AutoCloseable {
           new Command.Take(take.copy(), take.holders(), null, null, null, take.replyTo());
       case Command.AskCopies ask when released ->
           new Command.AskCopies(ask.digests(), ask.renew(), null, ask.replyTo());
+      case Command.AskChunks ask when released ->
+          new Command.AskChunks(ask.file(), ask.from(), null, ask.replyTo());
       default -> sent;
     };
   }

@@ -168,7 +168,7 @@ final class FleetFilesTest extends FileFleetFixture {
     for (byte[] content : contents) {
       paths.add(Files.write(temp.resolve("out" + paths.size()), content));
     }
-    List<StoredFile> files = first.files.addAll(paths, Progress.NONE);
+    List<StoredFile> files = first.files.addAll(paths, () -> false, Progress.NONE);
     assertThat(files).isEqualTo(contents.stream().map(FleetFilesTest::nameOf).toList());
     fleet.after(Duration.ofDays(1));
     Node second = fleet.start("b");
@@ -429,7 +429,7 @@ final class FleetFilesTest extends FileFleetFixture {
         Command.class,
         List.of(
             new Command.AskCopies(List.of(copy.file().digest()), true, true, replyTo),
-            new Command.AskChunks(copy.file(), 32, replyTo),
+            new Command.AskChunks(copy.file(), 32, true, replyTo),
             new Command.AskRoom(1, replyTo),
             new Command.Take(
                 copy,
@@ -443,7 +443,10 @@ final class FleetFilesTest extends FileFleetFixture {
         actors.system(),
         Reply.class,
         List.of(
-            new Reply.Copies(List.of(copy), List.of(bytes(9))),
+            new Reply.Copies(
+                List.of(copy),
+                List.of(bytes(9)),
+                List.of(new WorkerCopies.Copy(new NodeId("ab".repeat(32)), copy.file().digest()))),
             new Reply.Chunks(bytes(32)),
             new Reply.Last(1),
             new Reply.Room(true),

@@ -1,0 +1,200 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.cache.FreshlyVerified;
+import io.mycelium.distribution.download.Progress;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects damaged copies in a {@link FileFolder}. Thread-safe; it shares the folder's lock.
+ *
+ * <p>INVARIANT: the lists of a file's chunks are written only from bytes that had its SHA-256, and
+ * only SHA-256 decides that a copy is damaged, since a list may be damaged too.
+ */
+final class FileChecks {
+  private static final Logger LOG = LoggerFactory.getLogger(FileChecks.class);
+
+  /** A check holds a second longer for this many bytes, so that most time is left for the work. */
+  private static final long BYTES_PER_SECOND_HELD = 16 << 20;
+
+  private final FileFolder folder;
+  private final FreshlyVerified fresh;
+  private final Map<Digest, CountDownLatch> running = new ConcurrentHashMap<>();
+
+  FileChecks(FileFolder folder) {
+    this.folder = folder;
+    this.fresh = new FreshlyVerified(() -> TimeUnit.MILLISECONDS.toNanos(folder.nowMs()));
+  }
+
+  /** Whether a copy is sound by a recent check, by its checksums, or else by its digest. */
+  boolean isSound(StoredFile file, Progress progress) {
+    Digest digest = file.digest();
+    return FileChunks.isSmall(file)
+        ? verify(digest, false, progress)
+        : isFresh(digest)
+            || alone(
+                digest,
+                () ->
+                    isFresh(digest)
+                        || hasItsChecksums(file, progress)
+                        || verify(digest, false, progress));
+  }
+
+  /** Runs one check of a file at a time, so that the next caller finds its result. */
+  private boolean alone(Digest digest, BooleanSupplier check) {
+    CountDownLatch mine = new CountDownLatch(1);
+    try {
+      for (CountDownLatch other; (other = running.putIfAbsent(digest, mine)) != null; ) {
+        other.await();
+      }
+      return check.getAsBoolean();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw FileStoreException.io("wait for the check of file " + digest, e);
+    } finally {
+      running.remove(digest, mine);
+      mine.countDown();
+    }
+  }
+
+  boolean isFresh(Digest digest) {
+    synchronized (folder) {
+      try {
+        return fresh.holds(digest, List.of(folder.path(digest)));
+      } catch (IOException _) {
+        // The check that follows reports the failure.
+        return false;
+      }
+    }
+  }
+
+  /** The caller has changed the times of a fresh copy, and holds the folder's lock. */
+  void restamp(Digest digest) throws IOException {
+    fresh.restamp(digest, List.of(folder.path(digest)));
+  }
+
+  private boolean hasItsChecksums(StoredFile file, Progress progress) {
+    Path path = folder.path(file.digest());
+    byte[] expected = ChunkList.checksums(path).read();
+    Optional<BasicFileAttributes> before = FileFolder.attributes(path);
+    if (expected.length == 0 || before.isEmpty()) {
+      return false;
+    }
+    try {
+      ChunkHash chunks = new ChunkHash(file.sizeBytes(), false);
+      FileHash.read(path, chunks::update, progress);
+      synchronized (folder) {
+        boolean isSound =
+            Arrays.equals(chunks.lists().checksums(), expected)
+                && isSame(FileFolder.attributes(path), before.get());
+        if (isSound) {
+          noteFresh(file);
+        }
+        return isSound;
+      }
+    } catch (NoSuchFileException _) {
+      return false;
+    } catch (IOException e) {
+      throw FileStoreException.io("verify file " + file.digest(), e);
+    }
+  }
+
+  private static boolean isSame(Optional<BasicFileAttributes> now, BasicFileAttributes read) {
+    return now.isPresent() && Objects.equals(now.get().fileKey(), read.fileKey());
+  }
+
+  /** Hashes a copy and mends its lists, or deletes it; {@code digests} also adds that list. */
+  boolean verify(Digest digest, boolean digests, Progress progress) {
+    Path path = folder.path(digest);
+    Optional<BasicFileAttributes> before = FileFolder.attributes(path);
+    if (before.isEmpty()) {
+      return false;
+    }
+    try {
+      FileHash hash =
+          new FileHash(before.get().size(), digests || ChunkList.digests(path).exists());
+      FileHash.read(path, hash::update, progress);
+      synchronized (folder) {
+        return verified(digest, before.get(), hash);
+      }
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (IOException e) {
+      throw FileStoreException.io("verify file " + digest, e);
+    }
+  }
+
+  private boolean verified(Digest digest, BasicFileAttributes read, FileHash hash)
+      throws IOException {
+    Optional<BasicFileAttributes> now = FileFolder.attributes(folder.path(digest));
+    if (!isSame(now, read)) {
+      // A file that has replaced this one meanwhile was verified.
+      return now.isPresent();
+    }
+    if (read.size() <= StoredFile.MAX_BYTES) {
+      StoredFile file = hash.finish();
+      if (file.digest().equals(digest)) {
+        noteVerified(file, hash.lists());
+        return true;
+      }
+    }
+    LOG.warn("this node's copy of file {} is damaged, and is deleted", digest);
+    folder.delete(digest, read.size());
+    folder.deletions().noteDamage(digest, read.lastModifiedTime().toMillis());
+    return false;
+  }
+
+  /** Records that the copy has its digest. The caller holds the folder's lock. */
+  void noteVerified(StoredFile file, ChunkHash.Lists lists) throws IOException {
+    if (!FileChunks.isSmall(file)) {
+      Path path = folder.path(file.digest());
+      ChunkList.checksums(path).write(lists.checksums(), folder::newDraft);
+      ChunkList.digests(path).write(lists.digests(), folder::newDraft);
+      noteFresh(file);
+    }
+  }
+
+  private void noteFresh(StoredFile file) throws IOException {
+    fresh.note(
+        file.digest(),
+        List.of(folder.path(file.digest())),
+        Duration.ofSeconds(file.sizeBytes() / BYTES_PER_SECOND_HELD));
+  }
+
+  /** See {@link FileFolder#chunks}. */
+  byte[] chunks(StoredFile file, boolean digests) {
+    if (FileChunks.isSmall(file)) {
+      return file.digest().bytes();
+    }
+    Path path = folder.path(file.digest());
+    byte[] checksums = digests ? new byte[0] : ChunkList.checksums(path).read();
+    return checksums.length > 0 ? checksums : ChunkList.digests(path).read();
+  }
+
+  /** Any list of a file's chunks. A missing one is built first, unless the file is huge. */
+  byte[] builtChunks(StoredFile file) {
+    byte[] list = chunks(file, false);
+    return list.length == 0
+            && !FileChunks.isHuge(file.sizeBytes())
+            && alone(
+                file.digest(),
+                () -> chunks(file, false).length > 0 || verify(file.digest(), false, Progress.NONE))
+        ? chunks(file, false)
+        : list;
+  }
+}
