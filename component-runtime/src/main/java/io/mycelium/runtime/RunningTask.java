@@ -37,4 +37,9 @@ public interface RunningTask {
   default boolean giveBack() {
     return false;
   }
+
+  /** Whether it has ended, and no process can write its output files any more. */
+  default boolean hasClosedOutputs() {
+    return false;
+  }
 }

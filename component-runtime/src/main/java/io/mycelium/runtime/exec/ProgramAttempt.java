@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -60,6 +61,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile boolean waited;
   private volatile boolean started;
   private volatile int exitStatus = -1;
+  private volatile BooleanSupplier outputsClosed = () -> false;
   private boolean hasSecrets;
 
   ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
@@ -136,6 +138,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
             WorkingFolder.of(slot, invocation.folders()),
             slot.request().storage().data(),
             invocation.folders());
+    outputsClosed = ClosedOutputs.watch(slot, invocation, folders.state());
     try (AttemptSettings _ = new AttemptSettings(slot.request().facilities(), folders.secrets())) {
       if (resumes) {
         return supervise(
@@ -415,6 +418,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
   @Override
   public long awaitedBytes() {
     return waited && !started ? slot.memoryBytes() : 0;
+  }
+
+  @Override
+  public boolean hasClosedOutputs() {
+    return outcome.isDone() && left.isEmpty() && outputsClosed.getAsBoolean();
   }
 
   @Override

@@ -48,6 +48,26 @@ final class SandboxTest extends ProgramContract {
             "/dev/shm", "/mycelium/outputs", "/mycelium/state", "CapEff:\t0000000000000000");
   }
 
+  private boolean hasClosedOutputs(String script) throws IOException {
+    ProgramFixture.Attempt attempt = node.run(script);
+    assertThat(attempt.text()).isEmpty();
+    return attempt.running().hasClosedOutputs();
+  }
+
+  @Test
+  void outputs_areClosed_onlyIfNoOpenFileCanHaveLeftTheSandbox() throws IOException {
+    assertThat(hasClosedOutputs("echo a >$MYCELIUM_OUTPUTS/a")).isTrue();
+    assertThat(
+            node.run("echo up >&2; exec sleep 600").whenLogged("up").running().hasClosedOutputs())
+        .isFalse();
+    node.network = true;
+    assertThat(hasClosedOutputs(":")).isFalse();
+    node.network = false;
+    assertThat(hasClosedOutputs("cd $MYCELIUM_STATE; touch a; rm a; touch -d @0 .")).isFalse();
+    assertThat(hasClosedOutputs("touch $MYCELIUM_STATE/a")).isFalse();
+    assertThat(hasClosedOutputs(":")).as("beside a file that may be a socket").isFalse();
+  }
+
   @Test
   void sharedMemory_isNotTheTemporaryFolder() throws IOException {
     assertThat(node.run("seq 2 >/tmp/a; sort -r /tmp/a >/dev/shm/a; cat /tmp/a /dev/shm/a").text())

@@ -301,7 +301,14 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     SortedMap<String, Path> found =
         items == null ? AttemptStore.outputsIn(new AttemptFolders(folder)) : items.outputs();
     interruptibly(
-        () -> outputs.addAll(store.collect(call.holder().task(), found, wait, runner::progress)));
+        () ->
+            outputs.addAll(
+                store.collect(
+                    call.holder().task(),
+                    found,
+                    wait,
+                    running::hasClosedOutputs,
+                    runner::progress)));
   }
 
   /** Whether a failed program has printed something, and has not filled the disk with that. */

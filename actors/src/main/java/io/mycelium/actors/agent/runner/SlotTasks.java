@@ -142,6 +142,11 @@ public interface SlotTasks {
     default boolean giveBack() {
       return false;
     }
+
+    /** Whether it has ended, and no process can write its output files any more. */
+    default boolean hasClosedOutputs() {
+      return false;
+    }
   }
 
   /** Receives the updates of one attempt: core types only, errors as rendered text. */

@@ -16,6 +16,11 @@ record RuntimeAttempt(RunningTask running) implements SlotTasks.Running {
   }
 
   @Override
+  public boolean hasClosedOutputs() {
+    return running.hasClosedOutputs();
+  }
+
+  @Override
   public void cancel() {
     running.cancel();
   }
