@@ -1,6 +1,7 @@
 package io.mycelium.node.gateway;
 
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.agent.file.WorkerCopies;
 import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -68,6 +69,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
   private final PlacedComponents placed;
   private final WorkerChannels channels;
   private final WorkerUploads uploads;
+  private final WorkerCopies copies;
   private final Gateway gateway;
   private final ActorRef<Object> exchange;
   private final Optional<EnlistWiring> enlisting;
@@ -95,6 +97,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
 
     this.placed = new PlacedComponents(context.entities(), System::nanoTime);
     this.channels = new WorkerChannels(context.node(), context.workers(), placed, links.streams());
+    this.copies = features.store().fetcher().workers();
     this.uploads =
         new WorkerUploads(
             features.store().peers().folder(), features.files().uploads(), features.store());
@@ -121,7 +124,8 @@ public final class GatewayWiring implements MemberChannels.Workers {
                     placed,
                     this::facilities,
                     features.policy(),
-                    this::ranOn),
+                    this::ranOn,
+                    copies),
                 new FleetFeed(
                     context.spores(),
                     context.reach(),
@@ -275,7 +279,8 @@ public final class GatewayWiring implements MemberChannels.Workers {
       }
       case Purposes.CALL_BACK -> serve(worker, wire, link -> channels.calledBack(worker, link));
       case Purposes.WORKER_STREAMS -> serve(worker, wire, link -> channels.stream(worker, link));
-      case Purposes.UPLOADS -> serve(worker, wire, uploads::serve);
+      case Purposes.UPLOADS ->
+          serve(worker, wire, link -> uploads.serve(link, file -> copies.note(worker, file)));
       default -> throw new IOException("a worker may not open a channel of the purpose " + purpose);
     }
   }

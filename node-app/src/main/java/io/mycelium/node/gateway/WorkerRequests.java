@@ -1,6 +1,7 @@
 package io.mycelium.node.gateway;
 
 import io.mycelium.actors.agent.file.FileEndpoint;
+import io.mycelium.actors.agent.file.WorkerCopies;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.event.Entities;
@@ -98,7 +99,8 @@ public final class WorkerRequests implements AutoCloseable {
       PlacedComponents placed,
       Facilities facilities,
       PolicyGate policy,
-      Function<LeaseHolder, Optional<NodeId>> ranOn) {}
+      Function<LeaseHolder, Optional<NodeId>> ranOn,
+      WorkerCopies copies) {}
 
   /** The facilities that a member runs for the slots of workers. */
   @FunctionalInterface
@@ -293,6 +295,9 @@ public final class WorkerRequests implements AutoCloseable {
   }
 
   private FileEndpoint.Reply askFiles(NodeId member, FileEndpoint.Command command) {
+    if (command instanceof FileEndpoint.Command.AskChunks download) {
+      ports.copies().note(worker, download.file().digest());
+    }
     return askMember(
         FileEndpoint.keyOf(member),
         member,
@@ -301,7 +306,7 @@ public final class WorkerRequests implements AutoCloseable {
               case FileEndpoint.Command.AskCopies ask ->
                   new FileEndpoint.Command.AskCopies(ask.digests(), false, ask.inline(), to);
               case FileEndpoint.Command.AskChunks ask ->
-                  new FileEndpoint.Command.AskChunks(ask.file(), ask.from(), to);
+                  new FileEndpoint.Command.AskChunks(ask.file(), ask.from(), ask.checksums(), to);
               case FileEndpoint.Command.Take _,
                   FileEndpoint.Command.AskLast _,
                   FileEndpoint.Command.AskRoom _ ->
