@@ -4,8 +4,11 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.StoredSnapshot;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 public interface JournalReader extends AutoCloseable {
   /** The most rows of one answer. */
   int MAX_LIMIT = 10_000;
+
+  /** One of the two reads of the feed, {@link #eventsAfter} or {@link #follow}. */
+  @FunctionalInterface
+  interface Feed {
+    List<StoredRow> after(long ordering, String idPrefix, int limit);
+  }
 
   /** The rows of one entity, both ends included, at most {@code limit}. */
   List<StoredRow> events(String persistenceId, long from, long to, int limit);
@@ -30,6 +39,14 @@ public interface JournalReader extends AutoCloseable {
   /** The feed, restricted to entities whose id has this prefix. */
   List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit);
 
+  /**
+   * The same for a reader that builds on the events, and does not check the store. The rows may
+   * come from a recent read by another such reader; see {@link SharedFeed}.
+   */
+  default List<StoredRow> follow(long ordering, String idPrefix, int limit) {
+    return eventsAfter(ordering, idPrefix, limit);
+  }
+
   /** An index that the feed has reached: the newest, or 0 if the store can't tell cheaply. */
   default long lastIndex() {
     return 0;
@@ -40,6 +57,22 @@ public interface JournalReader extends AutoCloseable {
 
   /** Like {@link #persistenceIds}, but only for entities that have open work. */
   List<String> openIds(String prefix, String after, int limit);
+
+  /** All open ids with one of these prefixes, of which none begins with another. */
+  default List<String> allOpenIds(SortedSet<String> prefixes) {
+    return prefixes.stream()
+        .flatMap(prefix -> allIds(after -> openIds(prefix, after, MAX_LIMIT)))
+        .toList();
+  }
+
+  /** The ids of all pages, each of which has {@link #MAX_LIMIT} unless it is the last. */
+  static Stream<String> allIds(Function<String, List<String>> pageAfter) {
+    return Stream.iterate(
+            pageAfter.apply(""),
+            page -> !page.isEmpty(),
+            page -> page.size() < MAX_LIMIT ? List.of() : pageAfter.apply(page.getLast()))
+        .flatMap(List::stream);
+  }
 
   /** The stub of an archived entity. Such an entity has no rows and is in no list of ids. */
   Optional<Stub> stub(String persistenceId);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -233,6 +234,7 @@ public abstract class StoreContract extends JournalContract {
     JournalCopies.forEachId(after -> store().reader().openIds(prefix, after, 2), open::add);
     assertThat(all).isEqualTo(ids);
     assertThat(open).isEqualTo(ids.subList(1, ids.size()));
+    assertThat(store().reader().allOpenIds(new TreeSet<>(List.of(prefix)))).isEqualTo(open);
   }
 
   @Test

@@ -101,7 +101,11 @@ final class EntityTypes {
         new NodeCommand.Stop(),
         (id, _) ->
             NodeActor.create(
-                new NodeId(id), new ShardedInstances(new NodeId(id), process), drains, clock));
+                new NodeId(id),
+                new ShardedInstances(new NodeId(id), process),
+                drains,
+                () -> process.gateway.announce(new NodeId(id)),
+                clock));
     Function<InstanceId, ComponentPorts> ports =
         id ->
             new ComponentPorts(

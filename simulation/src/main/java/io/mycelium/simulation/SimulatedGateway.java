@@ -26,6 +26,7 @@ import io.mycelium.actors.worker.LeaseGrants;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.node.gateway.StandingChecks;
 import io.mycelium.node.gateway.WorkerAdmission;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.LinkCodec;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -59,6 +61,7 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
   private final Map<NodeId, Session> sessions = new TreeMap<>();
   private @Nullable ActorRef<Object> exchange;
   private Set<ActorRef<GatewayMessage>> listed = Set.of();
+  private Set<ActorRef<GatewayMessage>> listedAtTick = Set.of();
 
   SimulatedGateway(NodeProcess process) {
     this.process = process;
@@ -79,7 +82,26 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
                     this::lost,
                     world.time::nanos),
                 _ -> {}));
-    world.time.every(process, 4_000, () -> List.copyOf(sessions.values()).forEach(Session::check));
+    world.time.every(process, 1_000, this::tick);
+  }
+
+  private void tick() {
+    boolean doubt = !listed.equals(listedAtTick);
+    listedAtTick = listed;
+    List.copyOf(sessions.values()).stream()
+        .filter(Session::staysOpen)
+        .forEach(session -> session.standing.tick(doubt));
+  }
+
+  void announce(NodeId worker) {
+    if (exchange != null) {
+      exchange.tell(new GatewayExchange.Announce(worker));
+    }
+  }
+
+  @Override
+  public void checkStanding(NodeId worker) {
+    Optional.ofNullable(sessions.get(worker)).ifPresent(session -> session.standing.changed());
   }
 
   /** The cluster's receptionist lists the exchanges of reachable members. */
@@ -154,6 +176,7 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
     private final SimulatedWorker worker;
     private final NodeId id;
     private final Frame.Hello hello;
+    private final StandingChecks standing;
     private @Nullable NodeCard card;
     private NodeOffer offer = new NodeOffer(List.of(), 1_000, 0);
     private boolean greeted;
@@ -167,6 +190,7 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
       this.worker = worker;
       this.id = worker.process.machine.id;
       this.hello = hello;
+      this.standing = new StandingChecks(this::askStanding, id.hashCode());
     }
 
     NodeProcess member() {
@@ -282,7 +306,9 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
       grants.granted(id, as, world.time.nanos());
       Optional.ofNullable(sessions.put(id, this)).ifPresent(Session::close);
       down(new Frame.Welcome(as, LEASE.toMillis()));
-      check();
+      if (staysOpen()) {
+        standing.changed();
+      }
     }
 
     private boolean refuseIfDeparted() {
@@ -293,14 +319,15 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
       return hasDeparted;
     }
 
-    private void check() {
-      if (refuseIfDeparted()) {
-        return;
-      }
-      if (isStale()) {
+    private boolean staysOpen() {
+      if (!refuseIfDeparted() && isStale()) {
         close();
       }
-      describe(
+      return !closed;
+    }
+
+    private CompletionStage<?> askStanding() {
+      return describe(
           known ->
               WorkerAdmission.ended(known, hello.start(), incarnation)
                   .ifPresentOrElse(
@@ -308,28 +335,27 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
                       () -> down(new Frame.Drained(known.drained()))));
     }
 
-    private void describe(Consumer<NodeState> then) {
-      ask(
+    private CompletionStage<?> describe(Consumer<NodeState> then) {
+      return ask(
           NodeActor.KEY,
           id.value(),
           NodeCommand.Describe::new,
           (NodeDescription node) -> then.accept(node.state()));
     }
 
-    private <M, R> void ask(
+    private <M, R> CompletionStage<?> ask(
         EntityTypeKey<M> key, String entity, Function<ActorRef<R>, M> request, Consumer<R> then) {
-      var _ =
-          process
-              .ask(key, entity, request, ANSWER_LIMIT)
-              .thenAccept(
-                  reply ->
-                      process.afterMs(
-                          0,
-                          () -> {
-                            if (!closed) {
-                              then.accept(reply);
-                            }
-                          }));
+      return process
+          .ask(key, entity, request, ANSWER_LIMIT)
+          .thenAccept(
+              reply ->
+                  process.afterMs(
+                      0,
+                      () -> {
+                        if (!closed) {
+                          then.accept(reply);
+                        }
+                      }));
     }
 
     private void pass(Frame.Request request) {

@@ -56,6 +56,7 @@ public enum Feature {
   HEARTBEATS("0.4.0", "a heartbeat"),
   HUGE_FILES("0.4.0", "a file of more than 10 GiB"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
+  ANNOUNCED_STANDING("0.4.0", "the announcement of a worker's standing", Scope.MEMBERS),
   ;
 
   /** Which nodes need the version, and whether a use keeps older programs out afterwards. */

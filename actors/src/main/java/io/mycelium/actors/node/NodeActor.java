@@ -31,13 +31,16 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   private final NodeId node;
   private final NodeInstances instances;
   private final Drains drains;
+  private final Runnable announce;
   private long turn;
 
-  private NodeActor(NodeId node, NodeInstances instances, Drains drains, InstantSource clock) {
+  private NodeActor(
+      NodeId node, NodeInstances instances, Drains drains, Runnable announce, InstantSource clock) {
     super(PersistenceId.of(KEY.name(), node.value()), EVENTS, clock);
     this.node = node;
     this.instances = instances;
     this.drains = drains;
+    this.announce = announce;
   }
 
   /**
@@ -45,10 +48,12 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
    *
    * @param instances sends messages to the node's instances
    * @param drains is updated with the node's drain status before the requester gets its reply
+   * @param announce tells a worker's gateway to ask again: after a start, a loss or a drain, and
+   *     when the entity ends, since only a question starts it anew
    */
   public static Behavior<NodeCommand> create(
-      NodeId node, NodeInstances instances, Drains drains, InstantSource clock) {
-    return Behaviors.setup(context -> new NodeActor(node, instances, drains, clock));
+      NodeId node, NodeInstances instances, Drains drains, Runnable announce, InstantSource clock) {
+    return Behaviors.setup(context -> new NodeActor(node, instances, drains, announce, clock));
   }
 
   @Override
@@ -97,6 +102,7 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
       case NodeCommand.SetDrained(boolean drained, var cause, var replyTo) ->
           Decision.<NodeEvent, NodeState>persistAll(NodeDecisions.drained(state, drained))
               .thenRun(after -> drains.set(node, after.drained()))
+              .thenRun(_ -> announce.run())
               .thenReply(replyTo::tell, after -> new NodeReply.Accepted());
       case NodeCommand.ChangeKind change -> changeKind(state, change);
       case NodeCommand.Stopping(long incarnation, var replyTo) ->
@@ -104,7 +110,8 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
               .thenReply(replyTo::tell, after -> new NodeReply.Accepted());
       case NodeCommand.Lost(long incarnation, var cause) ->
           Decision.<NodeEvent, NodeState>persistAll(NodeDecisions.lost(state, incarnation))
-              .thenRun(after -> tellOfLoss(after, incarnation));
+              .thenRun(after -> tellOfLoss(after, incarnation))
+              .thenRun(_ -> announce.run());
       case NodeCommand.Describe(var replyTo) ->
           Decision.reply(replyTo::tell, new NodeDescription(node, state));
       case NodeCommand.Stop() -> Decision.stop();
@@ -123,7 +130,8 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
             after ->
                 new NodeReply.Started(
                     after.incarnation(), after.kind(), after.term(), after.drained()))
-        .thenRun(this::tellOfStart);
+        .thenRun(this::tellOfStart)
+        .thenRun(_ -> announce.run());
   }
 
   private Decision<NodeEvent, NodeState> register(NodeState state, ComponentId component) {
@@ -178,12 +186,14 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   @Override
   protected void stopped(NodeState state) {
     drains.set(node, false);
+    announce.run();
   }
 
   /** An entity that is stopped while it waits for its restart gets no signal. */
   @Override
   protected void restarting() {
     drains.set(node, false);
+    announce.run();
   }
 
   private void tellOfStart(NodeState state) {

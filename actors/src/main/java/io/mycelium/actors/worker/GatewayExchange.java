@@ -51,6 +51,9 @@ public final class GatewayExchange {
 
     /** Passes a request on, and the answer back. */
     void relay(GatewayMessage.Relay message);
+
+    /** Asks the worker's entity for its standing, if the worker has a session. */
+    void checkStanding(NodeId worker);
   }
 
   /**
@@ -77,6 +80,9 @@ public final class GatewayExchange {
 
   /** This worker was removed from the fleet, and has had no session for longer than its lease. */
   public record Removed(NodeId worker) {}
+
+  /** From a node's entity on this member, for all gateways: the board may lag behind a session. */
+  public record Announce(NodeId worker) {}
 
   /** The exchanges of the reachable members, this one included. */
   public record Listed(Set<ActorRef<GatewayMessage>> gateways) {}
@@ -131,7 +137,7 @@ public final class GatewayExchange {
     context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
   }
 
-  /** The exchange of this member; it takes {@link Changed}, {@link Present} and {@link Removed}. */
+  /** The exchange of this member; it takes the public records of this class. */
   public static Behavior<Object> create(Ports ports) {
     return create(ports, GatewayExchange::joinReceptionist);
   }
@@ -157,6 +163,8 @@ public final class GatewayExchange {
         }
       }
       case Present(var incarnations) -> beginRound(incarnations);
+      case Announce(NodeId worker) ->
+          gateways.forEach(each -> each.tell(new GatewayMessage.StandingChanged(worker)));
       case Removed(NodeId worker) -> {
         heard.forget(worker);
         own.remove(worker);
@@ -188,6 +196,7 @@ public final class GatewayExchange {
           reports.forEach(report -> take(report, gateway));
       case GatewayMessage.Deliver deliver -> ports.sessions().deliver(deliver);
       case GatewayMessage.Relay relay -> ports.sessions().relay(relay);
+      case GatewayMessage.StandingChanged(NodeId worker) -> ports.sessions().checkStanding(worker);
       case GatewayMessage.AskSilent(long round, var incarnations, var replyTo) ->
           replyTo.tell(
               new GatewayMessage.Silent(

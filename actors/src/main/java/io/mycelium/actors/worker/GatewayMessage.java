@@ -42,6 +42,9 @@ public sealed interface GatewayMessage extends WireMessage {
   /** Runs an API request on a worker. */
   record Relay(NodeId worker, RelayEndpoint.Call call) implements GatewayMessage {}
 
+  /** The entity of this node has changed its standing, or has stopped; its gateway asks it. */
+  record StandingChanged(NodeId worker) implements GatewayMessage {}
+
   /** Asks which of these incarnations have had no grant for longer than their lease. */
   record AskSilent(long round, Map<NodeId, Long> incarnations, ActorRef<GatewayMessage> replyTo)
       implements GatewayMessage {}

@@ -42,6 +42,7 @@ class NodeActorTest {
               NODE,
               new ShardedInstances(NODE, entities),
               drains,
+              () -> {},
               InstantSource.fixed(Instant.EPOCH)));
 
   @AfterAll
@@ -78,6 +79,35 @@ class NodeActorTest {
 
   private static NodeReply started(long incarnation) {
     return new NodeReply.Started(incarnation, NodeKind.RHIZOMORPH, 0, false);
+  }
+
+  @Test
+  void standing_isAnnouncedAfterEachChange_andAtTheEntitysEnd_butNotForAQuestion() {
+    TestProbe<String> heard = ACTORS.createTestProbe();
+    TestProbe<NodeReply> replies = ACTORS.createTestProbe();
+    TestProbe<NodeDescription> answers = ACTORS.createTestProbe();
+    NodeId worker = new NodeId("c".repeat(NodeId.LENGTH));
+    var entity =
+        ACTORS.spawn(
+            NodeActor.create(
+                worker,
+                new ShardedInstances(worker, entities),
+                drains,
+                () -> heard.ref().tell("changed"),
+                InstantSource.fixed(Instant.EPOCH)));
+
+    for (NodeCommand command :
+        List.of(
+            new NodeCommand.Start("p", NodeKind.RHIZOMORPH, "", CAPACITY, replies.ref()),
+            new NodeCommand.SetDrained(true, CAUSE, replies.ref()),
+            new NodeCommand.Lost(1, CAUSE),
+            new NodeCommand.Stop())) {
+      entity.tell(new NodeCommand.Describe(answers.ref()));
+      answers.receiveMessage();
+      heard.expectNoMessage();
+      entity.tell(command);
+      heard.expectMessage("changed");
+    }
   }
 
   @Test
@@ -177,6 +207,7 @@ class NodeActorTest {
                 NODE,
                 new ShardedInstances(NODE, entities),
                 ofProcess,
+                () -> {},
                 InstantSource.fixed(Instant.EPOCH)));
     replies.awaitAssert(() -> assertThat(ofProcess.holds(NODE)).isTrue());
     try {

@@ -40,6 +40,7 @@ class GatewayExchangeTest {
     private final WorkerBoard board = new WorkerBoard();
     private final CapabilityBoard capabilities = new CapabilityBoard();
     private final List<byte[]> delivered = new CopyOnWriteArrayList<>();
+    private final List<NodeId> checked = new CopyOnWriteArrayList<>();
     private final ClusterMember self = new ClusterMember(Cards.newNode().node(), 1);
     private final ActorRef<Object> exchange =
         ACTORS.spawn(
@@ -76,6 +77,11 @@ class GatewayExchangeTest {
 
     @Override
     public void relay(GatewayMessage.Relay message) {}
+
+    @Override
+    public void checkStanding(NodeId node) {
+      checked.add(node);
+    }
   }
 
   private static GatewayMessage.Report reportOf(
@@ -110,6 +116,10 @@ class GatewayExchangeTest {
     await().until(() -> second.delivered.size() == 1);
     assertThat(first.delivered).isEmpty();
 
+    first.exchange.tell(new GatewayExchange.Announce(worker.node()));
+    await().until(() -> second.checked.equals(List.of(worker.node())));
+    await().until(() -> first.checked.equals(List.of(worker.node())));
+
     ACTORS.stop(second.exchange);
     first.awaitWorker(2, Presence.SILENT);
     nanos.addAndGet(LEASE.multipliedBy(2).toNanos());
@@ -134,6 +144,7 @@ class GatewayExchangeTest {
                 node,
                 new RelayEndpoint.Call(
                     request, ACTORS.<RelayEndpoint.Answer>createTestProbe().ref())),
+            new GatewayMessage.StandingChanged(node),
             new GatewayMessage.AskSilent(4, Map.of(fixed, 1L), gateway),
             new GatewayMessage.Silent(4, new ClusterMember(node, 5), Set.of(fixed))));
   }

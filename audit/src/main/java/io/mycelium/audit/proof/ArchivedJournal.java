@@ -102,7 +102,16 @@ public final class ArchivedJournal implements JournalReader, ReusedIds {
 
   @Override
   public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
-    List<StoredRow> stored = store.eventsAfter(ordering, idPrefix, limit);
+    return read(store::eventsAfter, ordering, idPrefix, limit);
+  }
+
+  @Override
+  public List<StoredRow> follow(long ordering, String idPrefix, int limit) {
+    return read(store::follow, ordering, idPrefix, limit);
+  }
+
+  private List<StoredRow> read(Feed feed, long ordering, String idPrefix, int limit) {
+    List<StoredRow> stored = feed.after(ordering, idPrefix, limit);
     boolean tasks = TaskRows.PREFIX.startsWith(idPrefix) || idPrefix.startsWith(TaskRows.PREFIX);
     return tasks ? withArchived(stored, ordering, idPrefix, limit) : stored;
   }

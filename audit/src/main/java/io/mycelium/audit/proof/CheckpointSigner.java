@@ -81,7 +81,8 @@ public final class CheckpointSigner {
     /** Reads until the tree has this size, or the feed ends. */
     void readUpTo(long size) throws IOException {
       while (roots.size() < size && !roots.isRefuted()) {
-        Leaf leaf = feed.next();
+        // INVARIANT: earlier checkpoints are compared with the store, not with shared pages.
+        Leaf leaf = roots.size() < file.size() ? feed.next() : feed.next(journal::follow);
         if (leaf == null) {
           return;
         }

@@ -44,7 +44,12 @@ final class FeedCursor {
 
   /** The next leaf, or null at the end of the feed. A later call continues from there. */
   @Nullable Leaf next() {
-    if (rows.isEmpty() && (lastPage || !readPage())) {
+    return next(journal::eventsAfter);
+  }
+
+  /** The same, with this read of the journal's feed if it needs a page. */
+  @Nullable Leaf next(JournalReader.Feed feed) {
+    if (rows.isEmpty() && (lastPage || !readPage(feed))) {
       lastPage = false;
       return null;
     }
@@ -61,8 +66,8 @@ final class FeedCursor {
     lastPage = false;
   }
 
-  private boolean readPage() {
-    List<StoredRow> page = journal.eventsAfter(position, PAGE);
+  private boolean readPage(JournalReader.Feed feed) {
+    List<StoredRow> page = feed.after(position, "", PAGE);
     if (page.isEmpty()) {
       return false;
     }

@@ -70,6 +70,15 @@ public final class SealedJournal implements JournalReader, ReusedIds {
 
   @Override
   public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
+    return read(store::eventsAfter, ordering, idPrefix, limit);
+  }
+
+  @Override
+  public List<StoredRow> follow(long ordering, String idPrefix, int limit) {
+    return read(store::follow, ordering, idPrefix, limit);
+  }
+
+  private List<StoredRow> read(Feed feed, long ordering, String idPrefix, int limit) {
     List<StoredRow> rows = new ArrayList<>();
     long after = ordering;
     SealLog.State known = log.current();
@@ -83,7 +92,7 @@ public final class SealedJournal implements JournalReader, ReusedIds {
       if (rows.size() == limit) {
         return rows;
       }
-      List<StoredRow> stored = store.eventsAfter(after, idPrefix, limit - rows.size());
+      List<StoredRow> stored = feed.after(after, idPrefix, limit - rows.size());
       // INVARIANT: after the store was read. A seal is recorded before its events are removed.
       known = log.current();
       if (known.sealedIndex() <= Math.max(0, after)) {

@@ -67,7 +67,7 @@ public final class ViewReader<V extends Fold> {
 
   /** Returns whether more events may follow. */
   private boolean readPage(Runnable afterEvent) {
-    FeedScan scan = FeedScan.of(journal, position.index(), content.idPrefix(), PAGE);
+    FeedScan scan = FeedScan.following(journal, position.index(), content.idPrefix(), PAGE);
     for (StoredRow row : scan.rows()) {
       content.add(row);
       position = position.after(row);

@@ -60,7 +60,7 @@ final class FollowingSignerTest {
                 new Class<?>[] {JournalReader.class},
                 (_, method, arguments) -> {
                   Object read = method.invoke(h2.store().reader(), arguments);
-                  if (method.getName().equals("eventsAfter")) {
+                  if (List.of("eventsAfter", "follow").contains(method.getName())) {
                     rowsRead.addAndGet(((List<?>) read).size());
                   }
                   return read;

@@ -160,14 +160,18 @@ public final class SignedLog {
 
   /** The log with its seals and checkpoints. */
   public JournalProof proof() {
+    return proof(store.reader());
+  }
+
+  JournalProof proof(JournalReader journal) {
     Witnesses node =
         () ->
             new Witnesses.Collected(
                 List.of(CheckpointFile.shown(folder, KEY)), List.of(folder), List.of());
     return new JournalProof(
-        store.reader(),
+        journal,
         folder.resolve("archive"),
-        new SealLog(store.reader()),
+        new SealLog(journal),
         sealed(),
         () -> TRUST,
         KEY,

@@ -26,21 +26,21 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.machine.identity.FleetCertificates;
+import io.mycelium.node.api.entity.OpenEntities;
 import io.mycelium.node.api.job.FollowedJobs;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.file.ViewsWithFiles;
+import io.mycelium.node.gateway.GatewayWiring;
 import io.mycelium.node.release.JournalStatements;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -54,12 +54,11 @@ final class EntityWiring {
   private final NodeContext context;
   private final JournalReader journal;
   private final TaskObserver tasks;
-  private final Consumer<Map<NodeId, Long>> presentWorkers;
+  private final GatewayWiring gateway;
   private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
 
-  EntityWiring(
-      NodeContext context, TaskObserver tasks, Consumer<Map<NodeId, Long>> presentWorkers) {
-    this.presentWorkers = presentWorkers;
+  EntityWiring(NodeContext context, TaskObserver tasks, GatewayWiring gateway) {
+    this.gateway = gateway;
     this.context = context;
     this.journal = context.journal();
     this.tasks = tasks;
@@ -116,7 +115,8 @@ final class EntityWiring {
             withoutPauses(System::nanoTime),
             withoutPauses(journal::nanos),
             context.workers(),
-            presentWorkers,
+            gateway::present,
+            gateway::standingChanged,
             () -> allows(Feature.FORGOTTEN_KEYS)));
   }
 
@@ -152,7 +152,7 @@ final class EntityWiring {
   }
 
   /** Starts to wake the fleet supervisor, open tasks and open rollouts. */
-  void startWakers() {
+  void startWakers(OpenEntities open) {
     Entities entities = context.entities();
     context.spawn("fleet-waker", FleetWaker.create(entities, ClusterMembership::new, WAKE_EVERY));
     context.spawn(
@@ -160,7 +160,7 @@ final class EntityWiring {
         TaskWaker.create(
             context.node(), entities, this::openTasks, ClusterMembership::new, WAKE_EVERY));
     context.spawn(
-        "rollout-waker", RolloutWaker.create(entities, this::openRollouts, ROLLOUTS_EVERY));
+        "rollout-waker", RolloutWaker.create(entities, () -> openRollouts(open), ROLLOUTS_EVERY));
   }
 
   private Set<String> sclerotia() {
@@ -170,12 +170,12 @@ final class EntityWiring {
         .collect(Collectors.toSet());
   }
 
-  private CompletionStage<List<ComponentId>> openRollouts() {
-    String prefix = ReleaseActor.KEY.name() + PersistenceId.DefaultSeparator();
+  private static CompletionStage<List<ComponentId>> openRollouts(OpenEntities open) {
     return CompletableFuture.supplyAsync(
         () ->
-            journal.openIds(prefix, prefix, RolloutWaker.MAX_WOKEN).stream()
-                .map(id -> new ComponentId(id.substring(prefix.length())))
+            open.of(ReleaseActor.KEY).stream()
+                .limit(RolloutWaker.MAX_WOKEN)
+                .map(ComponentId::new)
                 .toList(),
         Thread::startVirtualThread);
   }

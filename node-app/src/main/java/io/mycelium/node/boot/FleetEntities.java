@@ -118,6 +118,7 @@ final class FleetEntities implements Regions {
    * @param writableNanos a monotonic clock that pauses while the event log can't be reached
    * @param workers the workers of the fleet
    * @param presentWorkers finds the lost ones among the supervisor's workers
+   * @param standingChanged tells a worker's gateway to ask the worker's entity
    * @param upgraded whether every node runs version 0.3.0
    */
   record Ports(
@@ -141,6 +142,7 @@ final class FleetEntities implements Regions {
       LongSupplier writableNanos,
       WorkerBoard workers,
       Consumer<Map<NodeId, Long>> presentWorkers,
+      Consumer<NodeId> standingChanged,
       BooleanSupplier upgraded) {}
 
   private final ActorSystem<?> system;
@@ -171,7 +173,11 @@ final class FleetEntities implements Regions {
         context -> {
           NodeId node = new NodeId(context.getEntityId());
           return NodeActor.create(
-              node, new ShardedInstances(node, entities), drains, ports.clock());
+              node,
+              new ShardedInstances(node, entities),
+              drains,
+              () -> ports.standingChanged().accept(node),
+              ports.clock());
         },
         new NodeCommand.Stop());
     Holders holders =

@@ -54,7 +54,7 @@ final class LiveNode implements AutoCloseable {
         new EntityWiring(
             context,
             features.taskMetrics.and(features.pace).and(features.taskWatch),
-            features.gateway::present);
+            features.gateway);
     FleetEntities regions =
         entities.start(features.agent.observations(), features.agent.files().fleet());
     ActorRef<NodeAgent.Command> agent = features.start();
@@ -69,7 +69,7 @@ final class LiveNode implements AutoCloseable {
     OrderlyStop.install(context, incarnation, agent);
     this.handover = new HandoverWiring(context, features, roster);
     handover.runOnSignal();
-    entities.startWakers();
+    entities.startWakers(features.open);
     context.spawn(
         "standing",
         NodeStanding.create(

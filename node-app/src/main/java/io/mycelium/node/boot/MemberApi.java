@@ -189,7 +189,14 @@ final class MemberApi implements AutoCloseable {
             context, fleet, policy, features.agent.files().fleet(), started, notices.webhooks());
     KindPorts kinds =
         new KindPorts(
-            context, fleet, policy, dashboard.tasks(), regions, jobs, features.address::whyTaken);
+            context,
+            fleet,
+            policy,
+            dashboard.tasks(),
+            regions,
+            features.open,
+            jobs,
+            features.address::whyTaken);
     StepPorts steps = new StepPorts(kinds);
     features.ports.serveSteps(steps::of);
     return Stream.of(

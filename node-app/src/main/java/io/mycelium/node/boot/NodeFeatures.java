@@ -16,6 +16,7 @@ import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.node.address.AddressWiring;
 import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.api.Metric;
+import io.mycelium.node.api.entity.OpenEntities;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.task.SubmissionPace;
 import io.mycelium.node.attempt.EntityOffers;
@@ -77,6 +78,7 @@ final class NodeFeatures implements AutoCloseable {
   final JournalProbe probe;
   final WriteProbe writes;
   final GatewayWiring gateway;
+  final OpenEntities open;
   final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
   final TaskWatch taskWatch = new TaskWatch(System::nanoTime);
   final SubmissionPace pace = new SubmissionPace(System::nanoTime);
@@ -87,6 +89,7 @@ final class NodeFeatures implements AutoCloseable {
   /** Keeps the lease and opens the cache and the data plane; loads no component yet. */
   NodeFeatures(NodeContext context, HttpSettings api, Optional<KnownRoster> roster) {
     this.context = context;
+    this.open = new OpenEntities(context.journal(), System::nanoTime);
     LeaseKeeper lease =
         LeaseKeeper.start(
             context.system(),

@@ -58,7 +58,7 @@ public final class DashboardWiring {
             () -> saves);
     this.tasks =
         new TaskBoard(
-            context.journal(),
+            proof.store(),
             settings,
             context.folders().taskList(),
             proof::basisOfTasks,

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -32,9 +33,6 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
 
   /** Covers the answer to a hello, and the pause of a worker that waits. */
   private static final Duration HELLO_LIMIT = Duration.ofSeconds(20);
-
-  /** Each worker's entity is asked for its standing once in so many ticks. */
-  private static final int STANDING_TICKS = 4;
 
   /**
    * The dependencies of a gateway.
@@ -57,8 +55,8 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
   private final Duration silence;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, WorkerSession> sessions = new ConcurrentHashMap<>();
+  private final Map<WorkerSession, StandingChecks> standings = new ConcurrentHashMap<>();
   private volatile boolean closed;
-  private long ticks;
 
   /** A gateway without sessions. */
   public Gateway(Ports ports) {
@@ -101,12 +99,14 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
               new WorkerSession(worker, hello, welcome.incarnation(), connection, ports.changes());
           WorkerRequests requests = new WorkerRequests(session, ports.requests())) {
         try {
+          standings.put(session, new StandingChecks(() -> askStanding(session), worker.hashCode()));
           Optional.ofNullable(sessions.put(worker, session)).ifPresent(WorkerSession::close);
           ports.feed().greet(session);
-          checkStanding(session);
+          checkStanding(worker);
           serve(session, connection, requests);
         } finally {
           sessions.remove(worker, session);
+          standings.remove(session);
         }
       }
     }
@@ -129,7 +129,7 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
           admission
               .grants()
               .granted(session.worker(), session.incarnation(), admission.nanos().getAsLong());
-          session.sendFirst(new Frame.Pong(sentMs));
+          session.pong(sentMs);
         }
         case Frame.Status status -> session.announce(status);
         case Frame.Request request -> requests.take(request);
@@ -146,15 +146,16 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
     }
   }
 
-  /** Closes silent connections, sends changes to the workers, and ends sessions that are void. */
-  public void tick() {
+  /**
+   * Closes silent connections, sends changes to the workers, and ends sessions that are void.
+   *
+   * @param doubt whether an entity may have changed or ended without announcing it
+   */
+  public void tick(boolean doubt) {
     connections.stream()
         .filter(each -> each.wasSilent(each.isDraining() ? silence : HELLO_LIMIT))
         .forEach(Connection::close);
-    long turn = ticks++ % STANDING_TICKS;
-    sessions.values().stream()
-        .filter(session -> Math.floorMod(session.worker().hashCode(), STANDING_TICKS) == turn)
-        .forEach(this::checkStanding);
+    standings.values().forEach(standing -> standing.tick(doubt));
     publish();
   }
 
@@ -165,16 +166,21 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
     }
   }
 
-  private void checkStanding(WorkerSession session) {
-    var _ =
-        admission
-            .describe(session.worker())
-            .thenAccept(
-                node ->
-                    WorkerAdmission.ended(
-                            node.state(), session.hello().start(), session.incarnation())
-                        .ifPresentOrElse(
-                            session::refuse, () -> session.drained(node.state().drained())));
+  @Override
+  public void checkStanding(NodeId worker) {
+    Optional.ofNullable(sessions.get(worker))
+        .map(standings::get)
+        .ifPresent(StandingChecks::changed);
+  }
+
+  private CompletionStage<?> askStanding(WorkerSession session) {
+    return admission
+        .describe(session.worker())
+        .thenAccept(
+            node ->
+                WorkerAdmission.ended(node.state(), session.hello().start(), session.incarnation())
+                    .ifPresentOrElse(
+                        session::refuse, () -> session.drained(node.state().drained())));
   }
 
   @Override

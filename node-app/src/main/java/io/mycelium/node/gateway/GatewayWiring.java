@@ -1,6 +1,7 @@
 package io.mycelium.node.gateway;
 
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -177,6 +178,24 @@ public final class GatewayWiring implements MemberChannels.Workers {
     enlisting.ifPresent(EnlistWiring::supervisorIsHere);
   }
 
+  /** Tells the gateways that the entity of a node on this member has news. */
+  public void standingChanged(NodeId node) {
+    if (allAnnounce()) {
+      exchange.tell(new GatewayExchange.Announce(node));
+    }
+  }
+
+  /** Nothing is stored, so only the running members count, and no version is recorded. */
+  private boolean allAnnounce() {
+    Version since = Feature.ANNOUNCED_STANDING.since();
+    for (Member member : Cluster.get(context.system()).state().getMembers()) {
+      if (Version.parse(member.appVersion().version()).compareTo(since) < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** The problems of making workers members that this member has found. */
   public List<Problem> problems() {
     return enlisting.map(EnlistWiring::problems).orElse(List.of());
@@ -283,11 +302,14 @@ public final class GatewayWiring implements MemberChannels.Workers {
   /** A fleet without workers pays for no timer. */
   private void startTicking() {
     if (ticking.compareAndSet(false, true)) {
+      AtomicReference<SporeFleetViews.Reach> before = new AtomicReference<>(context.reach().get());
       context.repeatBlocking(
           "looking after the workers",
           Gateway.TICK,
           () -> {
-            gateway.tick();
+            // A member that fails or is cut off announces nothing.
+            SporeFleetViews.Reach now = context.reach().get();
+            gateway.tick(!now.equals(before.getAndSet(now)) || !allAnnounce());
             placed.sweep();
           });
       // Workers use a new release only once they have the witnesses' cards.

@@ -13,6 +13,7 @@ import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.LinkCodec;
 import io.mycelium.node.link.Outbox;
 import io.mycelium.node.link.Replies;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -79,7 +80,15 @@ final class WorkerSession implements AutoCloseable {
     return queued;
   }
 
-  void sendFirst(Frame frame) {
+  /** Answers a ping. With a backlog, the reader must not wait for room in the socket. */
+  void pong(long sentMs) throws IOException {
+    Frame pong = new Frame.Pong(sentMs);
+    if (!outbox.isEmpty() || !connection.writeIfIdle(pong)) {
+      sendFirst(pong);
+    }
+  }
+
+  private void sendFirst(Frame frame) {
     outbox.addFirst(LinkCodec.write(frame));
   }
 

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +22,7 @@ public final class Connection implements AutoCloseable {
 
   private final Wire wire;
   private final LongSupplier nanos;
+  private final Lock writing = new ReentrantLock();
   private volatile long heardNanos;
   private volatile long gapNanos;
   private volatile @Nullable Thread writer;
@@ -70,7 +73,28 @@ public final class Connection implements AutoCloseable {
     ByteBuffer bytes =
         ByteBuffer.allocate(frames.stream().mapToInt(frame -> Integer.BYTES + frame.length).sum());
     frames.forEach(frame -> bytes.putInt(frame.length).put(frame));
-    wire.write(bytes.flip());
+    writing.lock();
+    try {
+      wire.write(bytes.flip());
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /**
+   * Sends a small frame from the calling thread, which spares the writer a wake-up. Returns false
+   * without sending while other frames are being written.
+   */
+  public boolean writeIfIdle(Frame frame) throws IOException {
+    if (!writing.tryLock()) {
+      return false;
+    }
+    try {
+      write(frame);
+      return true;
+    } finally {
+      writing.unlock();
+    }
   }
 
   /** Ends the handshake, and sends the frames of the outbox until the connection is closed. */

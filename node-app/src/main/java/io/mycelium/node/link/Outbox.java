@@ -34,6 +34,11 @@ public final class Outbox {
     }
   }
 
+  /** Whether no frame waits. */
+  public boolean isEmpty() {
+    return frames.isEmpty();
+  }
+
   /** Waits for the next frames. For one thread at a time. */
   List<byte[]> take() throws InterruptedException {
     List<byte[]> batch = new ArrayList<>();

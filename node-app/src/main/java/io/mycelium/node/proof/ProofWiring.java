@@ -39,6 +39,9 @@ import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.Sclerotia;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.RemoteStore;
+import io.mycelium.persistence.SharedFeed;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +71,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+  private static final Duration DROP_EVERY = Duration.ofMinutes(1);
 
   /** Other members read the feed themselves once a round of this one is so much overdue. */
   private static final Duration MAX_ROUND = Duration.ofSeconds(20);
@@ -77,6 +81,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   private final Function<StoredFile, byte[]> files;
   private final JournalProof proof;
   private final LastVerification remembered;
+  private final SharedFeed feed;
   private final ArchivedJournal archived;
   private final CheckpointSigner signer;
   private final SharedTree tree;
@@ -92,7 +97,10 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   public ProofWiring(NodeContext context, Sboms sboms, FileFolder own, FileStore stored) {
     LocalNode self = context.self();
     Path archives = self.directory().archives();
-    JournalReader journal = context.journal();
+    // The embedded journal is read as cheaply as pages are kept.
+    boolean isRemote = SystemStore.of(context.system()) instanceof RemoteStore;
+    this.feed =
+        new SharedFeed(context.journal(), isRemote ? SharedFeed.MAX_BYTES : 0, System::nanoTime);
     this.sboms = sboms;
     this.files = stored::read;
     NodeKey key = NodeKey.of(self.identity());
@@ -105,7 +113,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
             own,
             stored,
             context.live().reading(RetentionSettings::from));
-    this.archived = new ArchivedJournal(journal, archives);
+    this.archived = new ArchivedJournal(feed, archives);
     this.points =
         new ReplayPoints(
             context.folders().replayPoints(),
@@ -114,9 +122,9 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
             SavedViewSettings.from(context.config()).afterEvents());
     this.proof =
         new JournalProof(
-            journal,
+            feed,
             archives,
-            new SealLog(journal),
+            new SealLog(feed),
             sealed,
             () -> Endorsement.trustOf(self.directory()),
             key,
@@ -136,6 +144,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   /** Starts to sign, and to answer other nodes. */
   public void start() {
     context.spawn("checkpoints", CheckpointEndpoint.create(() -> signer.checkpoints().encoded()));
+    context.repeat(DROP_EVERY, DROP_EVERY, feed::dropOld);
     long intervalMs = Math.max(1, context.settings().checkpointInterval().toMillis());
     var _ = rounds.scheduleWithFixedDelay(this::round, 0, intervalMs, TimeUnit.MILLISECONDS);
   }
@@ -167,6 +176,11 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
     return remembered;
   }
 
+  /** The store alone, with the reads that checkpoints and views share. */
+  public JournalReader store() {
+    return feed;
+  }
+
   /** The log with its archives. */
   public JournalReader journal() {
     return archived;
@@ -175,12 +189,19 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   /** The inputs of saved views besides the events. A removal makes the earlier ones unusable. */
   public String basis() {
     long freed = proof.seals().current().freedIndex();
-    return basisOfTasks() + (freed == 0 ? "" : " " + freed);
+    return basisOfTasks(freed) + (freed == 0 ? "" : " " + freed);
   }
 
   /** The same for the list of tasks, which follows removals. An alarm makes it unusable. */
   public String basisOfTasks() {
-    return archived.revision() + signer.checkpoints().alarm();
+    return basisOfTasks(proof.seals().current().freedIndex());
+  }
+
+  private String basisOfTasks(long freed) {
+    String basis = archived.revision() + signer.checkpoints().alarm();
+    // INVARIANT: a view that begins with this basis gets no rows that were read under another.
+    feed.revise(basis + " " + freed);
+    return basis;
   }
 
   /** Whether the event log does not extend what this node has signed. */

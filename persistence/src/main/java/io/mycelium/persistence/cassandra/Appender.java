@@ -157,7 +157,7 @@ final class Appender implements FeedReservations, AutoCloseable {
 
   /** Tops the batch up and starts its writes; false if it got no indexes and must try again. */
   private boolean write(List<Entry> batch) {
-    long first = feed.head() + 1;
+    long first = (turns.isAlone() ? feed.likelyHead() : feed.head()) + 1;
     topUp(batch);
     if (batch.isEmpty()) {
       return true;
@@ -225,15 +225,9 @@ final class Appender implements FeedReservations, AutoCloseable {
   }
 
   private void store(Write write, Reservation reserved) {
-    List<CompletableFuture<List<Row>>> listed = new ArrayList<>();
-    if (reserved.sequenceNr() == 1) {
-      listed.add(lists.add(EntityLists.LIVE, reserved.id()));
-    }
-    if (write.change() == Openness.OPENED) {
-      listed.add(lists.open(reserved.id(), reserved.index()));
-    }
     var _ =
-        Cql.all(listed)
+        lists
+            .enter(reserved, write.change())
             .thenCompose(_ -> events.insert(reserved, write.events(), write.change()))
             // The outcome stands even if the lists can't be corrected: they may have an id too
             // many.

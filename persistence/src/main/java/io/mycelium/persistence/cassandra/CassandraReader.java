@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
@@ -71,6 +72,17 @@ public final class CassandraReader implements JournalReader {
   @Override
   public List<String> openIds(String prefix, String after, int limit) {
     return read(limit, () -> lists.openIds(prefix, after, limit));
+  }
+
+  /** One range for all prefixes, since each range takes a query for each shard. */
+  @Override
+  public List<String> allOpenIds(SortedSet<String> prefixes) {
+    String first = prefixes.getFirst();
+    String last = prefixes.getLast();
+    return JournalReader.allIds(
+            after -> read(MAX_LIMIT, () -> lists.openIds(first, last, after, MAX_LIMIT)))
+        .filter(id -> prefixes.stream().anyMatch(id::startsWith))
+        .toList();
   }
 
   @Override

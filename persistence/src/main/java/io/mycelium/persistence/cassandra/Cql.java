@@ -101,7 +101,7 @@ public final class Cql implements AutoCloseable {
     return run(List.of(query));
   }
 
-  /** Runs statements on one partition as one atomic write. */
+  /** Runs statements as one write, which is atomic if they are on one partition. */
   CompletableFuture<List<Row>> run(List<Query> batch) {
     return attempt(batch, 1, Deadline.after(timeout));
   }

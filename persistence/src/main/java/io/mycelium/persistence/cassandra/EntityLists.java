@@ -1,8 +1,10 @@
 package io.mycelium.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.cassandra.Cql.Query;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -36,12 +38,24 @@ final class EntityLists {
   }
 
   CompletableFuture<List<Row>> add(String list, String id) {
-    return cql.run(
-        Query.of(
-            "INSERT INTO mycelium.entities (list, shard, id) VALUES (?, ?, ?)",
-            list,
-            shard(id),
-            id));
+    return cql.run(adding(list, id));
+  }
+
+  private static Query adding(String list, String id) {
+    return Query.of(
+        "INSERT INTO mycelium.entities (list, shard, id) VALUES (?, ?, ?)", list, shard(id), id);
+  }
+
+  /** Enters an id before its append, in one request; either entry may be stored if that fails. */
+  CompletableFuture<List<Row>> enter(FeedPage.Reservation reserved, Openness change) {
+    List<Query> entries = new ArrayList<>();
+    if (reserved.sequenceNr() == 1) {
+      entries.add(adding(LIVE, reserved.id()));
+    }
+    if (change == Openness.OPENED) {
+      entries.add(opening(reserved.id(), reserved.index()));
+    }
+    return entries.isEmpty() ? CompletableFuture.completedFuture(List.of()) : cql.run(entries);
   }
 
   CompletableFuture<List<Row>> remove(String list, String id) {
@@ -63,16 +77,18 @@ final class EntityLists {
         id);
   }
 
-  // The index is the timestamp, so openings and closings apply in log order whatever the clocks
-  // say.
   CompletableFuture<List<Row>> open(String id, long index) {
-    return cql.run(
-        Query.of(
-            "INSERT INTO mycelium.open_entities (shard, id, ordering) VALUES (?, ?, ?) USING TIMESTAMP ?",
-            shard(id),
-            id,
-            index,
-            index));
+    return cql.run(opening(id, index));
+  }
+
+  /** The index is the timestamp, so openings and closings apply in log order. */
+  private static Query opening(String id, long index) {
+    return Query.of(
+        "INSERT INTO mycelium.open_entities (shard, id, ordering) VALUES (?, ?, ?) USING TIMESTAMP ?",
+        shard(id),
+        id,
+        index,
+        index);
   }
 
   /** Takes back an opening whose event was not stored. */
@@ -109,17 +125,24 @@ final class EntityLists {
         "SELECT id FROM mycelium.entities WHERE list = '%s' AND shard = ? AND %%s LIMIT ?"
             .formatted(list),
         prefix,
+        prefix,
         after,
         limit);
   }
 
   List<String> openIds(String prefix, String after, int limit) {
-    return merged(
-        "SELECT id FROM mycelium.open_entities WHERE shard = ? AND %s GROUP BY shard, id LIMIT ?",
-        prefix, after, limit);
+    return openIds(prefix, prefix, after, limit);
   }
 
-  private List<String> merged(String select, String prefix, String after, int limit) {
+  /** The open ids from those with one prefix to those with another, both included. */
+  List<String> openIds(String prefix, String lastPrefix, String after, int limit) {
+    return merged(
+        "SELECT id FROM mycelium.open_entities WHERE shard = ? AND %s GROUP BY shard, id LIMIT ?",
+        prefix, lastPrefix, after, limit);
+  }
+
+  private List<String> merged(
+      String select, String prefix, String lastPrefix, String after, int limit) {
     boolean resumes = AS_CASSANDRA_SORTS.compare(after, prefix) >= 0;
     String text = select.formatted(resumes ? "id > ? AND id < ?" : "id >= ? AND id < ?");
     List<CompletableFuture<List<Row>>> shards =
@@ -131,7 +154,7 @@ final class EntityLists {
                             text,
                             shard,
                             resumes ? after : prefix,
-                            prefix + HIGHEST_CHARACTER,
+                            lastPrefix + HIGHEST_CHARACTER,
                             limit)))
             .toList();
     return Cql.await(Cql.all(shards)).stream()

@@ -13,8 +13,14 @@ final class FeedTable {
   private static final String GAPS = " WHERE kind = 'feed' AND name = 'gaps'";
   private static final int RESERVATIONS_OF_PAGE = 1_000;
 
+  /** Short, since a page after a much older head could land among {@link #replace}d ones. */
+  private static final long REUSE_HEAD_MS = 1_000;
+
   private final Cql cql;
   private volatile long knownHead;
+
+  /** When this object last added a page; 0 if its last attempt failed. */
+  private volatile long addedMs;
 
   FeedTable(Cql cql) {
     this.cql = cql;
@@ -34,6 +40,15 @@ final class FeedTable {
         return head;
       }
     }
+  }
+
+  /**
+   * The head, or the end of a page that this object has just added. If another page has followed
+   * that one, it begins at the same index as the caller's next, so {@link #add} refuses.
+   */
+  long likelyHead() {
+    // The time of day also passes while the machine is suspended.
+    return Math.abs(InstantSource.system().millis() - addedMs) < REUSE_HEAD_MS ? knownHead : head();
   }
 
   /** The index up to which a reservation without its events means that they were removed. */
@@ -93,6 +108,8 @@ final class FeedTable {
   /** Adds a page after the head; false if another writer was first. */
   boolean add(FeedPage page) {
     UUID writer = UUID.randomUUID();
+    long begunMs = InstantSource.system().millis();
+    addedMs = 0;
     Row outcome =
         cql.rows(
                 "INSERT INTO mycelium.feed (bucket, first, last, writer, reservations)"
@@ -104,7 +121,12 @@ final class FeedTable {
                 page.encoded())
             .getFirst();
     // A repeated attempt finds the page of the first one.
-    return outcome.getBoolean("[applied]") || writer.equals(outcome.getUuid("writer"));
+    boolean added = outcome.getBoolean("[applied]") || writer.equals(outcome.getUuid("writer"));
+    if (added) {
+      knownHead = page.last();
+      addedMs = begunMs;
+    }
+    return added;
   }
 
   /** Pages that hold the index and up to {@code limit} after it; none at the end of the feed. */

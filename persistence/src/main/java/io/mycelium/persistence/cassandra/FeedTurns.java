@@ -32,6 +32,11 @@ final class FeedTurns {
     return Duration.ofNanos((long) (rounds * Math.min(roundNanos, MAX_ROUND_NANOS)));
   }
 
+  /** Whether this writer has lost no attempt recently. */
+  boolean isAlone() {
+    return sharedPages == 0;
+  }
+
   private double afterWin() {
     losses = 0;
     sharedPages = Math.max(0, sharedPages - 1);

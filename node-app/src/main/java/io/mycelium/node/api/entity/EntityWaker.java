@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** Wakes the open entities of a type periodically, since sharding restarts none by itself. */
-public record EntityWaker(NodeContext context) {
+public record EntityWaker(NodeContext context, OpenEntities open) {
   private static final Duration ALL_EVERY = Duration.ofSeconds(5);
   private static final Duration SHARE_EVERY = Duration.ofSeconds(10);
 
@@ -33,10 +33,9 @@ public record EntityWaker(NodeContext context) {
   }
 
   private <C> void wake(EntityType<C, ?, ?> type, Predicate<String> chosen) {
-    new EntityNames(context.journal(), type.key())
-        .open().stream()
-            .filter(chosen)
-            .forEach(name -> context.entities().tell(type.key(), name, type.wake()));
+    open.of(type.key()).stream()
+        .filter(chosen)
+        .forEach(name -> context.entities().tell(type.key(), name, type.wake()));
   }
 
   /** A node wakes its own share, and the other nodes' shares in turn, in case one is stuck. */

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.HybridClock;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.EntityWaker;
+import io.mycelium.node.api.entity.OpenEntities;
 import io.mycelium.node.api.entity.Regions;
 import io.mycelium.node.api.service.RuleChecks;
 import io.mycelium.node.api.task.TaskBoard;
@@ -23,6 +24,7 @@ public record KindPorts(
     PolicyGate policy,
     TaskBoard tasks,
     Regions regions,
+    OpenEntities open,
     LiveJobs jobs,
     IntFunction<Optional<String>> whyTaken) {
   EntityClient asking() {
@@ -30,7 +32,7 @@ public record KindPorts(
   }
 
   EntityWaker waker() {
-    return new EntityWaker(context);
+    return new EntityWaker(context, open);
   }
 
   RuleChecks checks() {
