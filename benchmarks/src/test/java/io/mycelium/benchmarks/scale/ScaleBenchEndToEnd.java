@@ -29,5 +29,10 @@ final class ScaleBenchEndToEnd {
         .filteredOn(row -> row.metric().endsWith("feed reads for each task, by 3 members"))
         .singleElement()
         .matches(Row::holds);
+    // Without shared pages there are 20 statements on Cassandra, and 68 rows on PostgreSQL.
+    assertThat(rows)
+        .filteredOn(row -> row.metric().equals(store + ": 3 members: feed reads for each task"))
+        .singleElement()
+        .matches(row -> row.value() < (store.equals("cassandra") ? 12 : 35));
   }
 }
