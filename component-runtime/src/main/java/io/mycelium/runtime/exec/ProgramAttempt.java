@@ -152,7 +152,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
               && slot.sandbox() != null
               && invocation.port() == 0
           ? superviseBatch(folders)
-          : supervise(AttemptProcess.start(slot, invocation, folders, supervision), folders);
+          : start(folders);
     } catch (AttemptException e) {
       supervised().ifPresent(SupervisedFolder::dropExitStatus);
       // The output of a stopped program is incomplete, and may be the reason why the disk is full.
@@ -167,6 +167,15 @@ final class ProgramAttempt implements RunningTask, Runnable {
       if (slot.root().isPresent()) {
         FileTree.delete(folders.overlay());
       }
+    }
+  }
+
+  private TaskOutcome start(ProgramFolders folders)
+      throws AttemptException, IOException, InterruptedException {
+    try (StartPace.Place _ = invocation.isCheck() ? null : slot.queue().pace().enter()) {
+      return killAtNanos == null
+          ? supervise(AttemptProcess.start(slot, invocation, folders, supervision), folders)
+          : new TaskOutcome.Cancelled();
     }
   }
 

@@ -33,6 +33,10 @@ final class ProgramQueue {
 
   private final FairLine<Runnable> line = new FairLine<>();
 
+  /** Two for each processor: one runs while the other waits for the kernel or the disk. */
+  private final StartPace pace =
+      new StartPace(2 * Runtime.getRuntime().availableProcessors(), SupervisedProcess.YOUNG);
+
   private boolean isPolling;
   private int maxRunning;
   private int running;
@@ -42,6 +46,10 @@ final class ProgramQueue {
     this.settings = settings;
     this.threads = threads;
     this.maxRunning = settings.maxRunning();
+  }
+
+  StartPace pace() {
+    return pace;
   }
 
   synchronized void limit(int most) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SupervisedProcess implements ProgramProcess {
   /** Starting the watcher would add much to the cost of a program that ends before this age. */
-  private static final Duration YOUNG = Duration.ofMillis(100);
+  static final Duration YOUNG = Duration.ofMillis(100);
 
   /** A pipe with this much will soon block its writer. */
   private static final int FULL_PIPE_BYTES = 32 << 10;
