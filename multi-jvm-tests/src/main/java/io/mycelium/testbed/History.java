@@ -16,7 +16,7 @@ import java.util.TreeSet;
  *   <li>The attempts of a task are 1, 2, 3, …, and each begins after the one before was lost.
  *   <li>A task has one outcome at most, of its last attempt, which was not lost before. A retry
  *       clears a failure or cancellation; otherwise only a log may follow.
- *   <li>A task runs under leases that were granted to that attempt.
+ *   <li>A task runs under leases that were granted to that attempt, or under a shared one.
  *   <li>The leases of one attempt are never alive on two nodes.
  *   <li>The generations of an instance and the incarnations of a node only grow.
  * </ul>
@@ -28,6 +28,7 @@ public final class History {
   private static final Set<String> LEASE_ENDS =
       Set.of(
           "component.lease-released",
+          "component.lease-shared",
           "component.lease-superseded",
           "component.lease-expired",
           "component.lease-voided");
@@ -38,6 +39,9 @@ public final class History {
   private final Map<String, Long> incarnations = new HashMap<>();
   private final Map<String, Set<String>> alive = new HashMap<>();
   private final Set<String> granted = new HashSet<>();
+
+  /** The slots of the shared leases that have not recorded their attempts, by lease. */
+  private final Map<String, String> shared = new HashMap<>();
 
   /** The state of one task at the current position in the log. */
   private static final class TaskSoFar {
@@ -96,7 +100,7 @@ public final class History {
       case "task.running", "task.rebound", "task.adopted" -> {
         requireCurrent(event, task);
         for (JsonNode lease : event.fields().path("leases")) {
-          if (!granted.contains(key(lease))) {
+          if (!granted.contains(key(lease)) && !mayBeShared(lease)) {
             tell(event, "runs under a lease that was never granted: " + lease);
           }
         }
@@ -127,11 +131,18 @@ public final class History {
     return "attempt %d is %s".formatted(task.attempt, task.open ? "open" : "lost");
   }
 
+  private boolean mayBeShared(JsonNode lease) {
+    return lease.path("task").asText().matches("(job|step)\\..*")
+        && shared.containsValue(slot(lease));
+  }
+
   private static String key(JsonNode lease) {
-    return "%s/%d on %s/%s generation %d"
+    return holder(lease) + " on " + slot(lease);
+  }
+
+  private static String slot(JsonNode lease) {
+    return "%s/%s generation %d"
         .formatted(
-            lease.path("task").asText(),
-            lease.path("attempt").asLong(),
             lease.path("node").asText(),
             lease.path("component").asText(),
             lease.path("generation").asLong());
@@ -144,6 +155,9 @@ public final class History {
   private void grant(LoggedEvent event) {
     JsonNode lease = event.fields().path("lease");
     granted.add(key(lease));
+    if (holder(lease).startsWith("fleet.shared-")) {
+      shared.put(key(lease), slot(lease));
+    }
     Set<String> leases = alive.computeIfAbsent(holder(lease), any -> new TreeSet<>());
     leases.add(key(lease));
     String here = " on " + lease.path("node").asText() + "/";
@@ -157,6 +171,10 @@ public final class History {
     Set<String> leases = alive.computeIfAbsent(holder(lease), any -> new TreeSet<>());
     if (!leases.remove(key(lease))) {
       tell(event, "ends a lease that is not active: " + key(lease));
+    }
+    if (event.type().equals("component.lease-shared")) {
+      shared.remove(key(lease));
+      event.fields().path("used").forEach(used -> granted.add(holder(used) + " on " + slot(lease)));
     }
   }
 

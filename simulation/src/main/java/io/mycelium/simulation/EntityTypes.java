@@ -115,7 +115,8 @@ final class EntityTypes {
                 new TaskHolders(process),
                 drains,
                 clock,
-                process.storeTime::nanos);
+                process.storeTime::nanos,
+                () -> true);
     add(
         ComponentActor.KEY,
         new ComponentCommand.Stop(),

@@ -113,6 +113,44 @@ final class SimulationTest {
         .doesNotContain("task.attempt-lost", "resident.app.3");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "crash n1 for 1",
+        "crash n2 for 1",
+        "restart n1 for 1",
+        "power-off n1 for 40000",
+        "pause n1 for 20000",
+        "store-away * for 5000",
+        "fail-write component.lease-shared for 5000",
+        "unsure-write component.lease-shared for 5000",
+        "crash-at-write component.lease-shared for 5000",
+        "move-shards Component for 1",
+        "passivate Component for 1"
+      })
+  @Tag("slow")
+  void items_underASharedLease_breakNoInvariantInAFault(String fault) {
+    Simulation.Result result =
+        Simulation.run(
+            Scenario.parse(
+                """
+                seed 1 nodes 1 workers 1
+                at 20000 job tool for 10 x5
+                at 30000 job tool for 10 x5
+                at 30001 job tool for 10 x5
+                at 30002 job tool for 10 x5
+                at 30003 job tool for 100000 x5
+                at 30004 job tool for 100000 x5
+                at 30300 %s x1
+                at 400000 seal * for 1 x1
+                """
+                    .formatted(fault)));
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(result.faults()).isNotEmpty();
+    assertThat(result.story().lines()).anyMatch(line -> line.contains("fleet.shared-"));
+  }
+
   /** Each once left a bundle on a disk, with the kinds of steps that there were then. */
   @ParameterizedTest
   @ValueSource(longs = {2650, 2727})

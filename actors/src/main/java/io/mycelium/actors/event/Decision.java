@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * An entity's response to a command: events that are stored together, and the actions that follow.
@@ -37,6 +38,14 @@ public sealed interface Decision<E, S> {
     public <R> Proceed<E, S> thenReply(
         Consumer<? super R> replyTo, Function<? super S, ? extends R> reply) {
       return thenRun(state -> replyTo.accept(reply.apply(state)));
+    }
+
+    /** Both decisions in one write; the later one says how the entity goes on. */
+    public Proceed<E, S> followedBy(Proceed<E, S> later) {
+      return new Proceed<>(
+          Stream.concat(events.stream(), later.events.stream()).toList(),
+          Stream.concat(actions.stream(), later.actions.stream()).toList(),
+          later.next);
     }
 
     /** Also stops the entity. */

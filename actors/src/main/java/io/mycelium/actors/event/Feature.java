@@ -53,6 +53,7 @@ public enum Feature {
   ADOPTION("0.4.0", "the adoption of a paused program"),
   USAGE("0.4.0", "the usage of an attempt"),
   COMPONENT_API_0_1_3("0.4.0", "a release for the component API 0.1.3"),
+  SHARED_LEASES("0.4.0", "a lease that items share"),
   HEARTBEATS("0.4.0", "a heartbeat"),
   HUGE_FILES("0.4.0", "a file of more than 10 GiB"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),

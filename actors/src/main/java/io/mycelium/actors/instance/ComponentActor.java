@@ -4,6 +4,7 @@ import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.instance.LeaseVerdict.Grant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +61,7 @@ public final class ComponentActor
   private final EarlyRequests early;
   private final Runnable wake;
   private final Backlog backlog;
+  private final SharedLeases shared;
   private final LoadCauses loadCauses = new LoadCauses();
   private long busyAtNanos;
 
@@ -85,6 +87,7 @@ public final class ComponentActor
             () -> ports.drains().holds(id.node()),
             settings.get().retryMax());
     this.backlog = new Backlog(ports.nanos());
+    this.shared = new SharedLeases(id, ports, this::writer);
     this.effects =
         new InstanceEffects(
             id, settings, ports, context.getSelf().narrow(), this::writer, deferring);
@@ -167,7 +170,7 @@ public final class ComponentActor
 
   @Override
   protected Cause causeOf(ComponentCommand command, ComponentEvent event) {
-    return loadCauses.of(command, event, causeOf(command));
+    return shared.causeOf(event).orElseGet(() -> loadCauses.of(command, event, causeOf(command)));
   }
 
   private Cause byNode(ComponentCommand command) {
@@ -178,6 +181,7 @@ public final class ComponentActor
   @Override
   protected void recovered(ComponentState state) {
     backlog.clear();
+    shared.recovered(state);
     effects.tellVoided(state);
     effects.startWatching(state);
     node.recovered(state);
@@ -187,10 +191,56 @@ public final class ComponentActor
   protected Decision<ComponentEvent, ComponentState> decide(
       ComponentState state, ComponentCommand command) {
     backlog.taken(command);
+    return switch (command) {
+      case ComponentCommand.Release(var lease, _)
+          when shared.release(state, lease, causeOf(command)) ->
+          Decision.none();
+      case ComponentCommand.Acquire acquire when shared.admits(state, acquire.holder()) ->
+          grantShared(state, acquire).orElseGet(() -> recordAndDecide(state, command));
+      default -> recordAndDecide(state, command);
+    };
+  }
+
+  /** Grants under a shared lease, if the request needs nothing but a grant. */
+  private Optional<Decision<ComponentEvent, ComponentState>> grantShared(
+      ComponentState state, ComponentCommand.Acquire acquire) {
+    if (!node.atHome()
+        || node.notNow(state).isPresent()
+        || !state.registered()
+        || !node.isReconciled()
+        || ports.releases().awaits(id.component(), wake)) {
+      return Optional.empty();
+    }
+    PendingEvents draft = new PendingEvents(state);
+    LeaseRequest request = request(acquire);
+    if (!(leasing.acquire(draft, request, ports.clock().millis()) instanceof Grant grant)
+        || !draft.events().equals(List.of(new ComponentEvent.LeaseGranted(grant.lease())))) {
+      return Optional.empty();
+    }
+    return shared
+        .grant(state, grant.lease(), causeOf(acquire))
+        .map(events -> answer(events, grant, request, acquire));
+  }
+
+  /** Decides the command in the state that has all leases, and stores both in one write. */
+  private Decision<ComponentEvent, ComponentState> recordAndDecide(
+      ComponentState state, ComponentCommand command) {
+    PendingEvents earlier = new PendingEvents(state);
+    Optional<Lease> ended = shared.record(earlier);
+    Decision<ComponentEvent, ComponentState> decision = dispatch(earlier.state(), command);
+    return ended.isPresent()
+            && decision instanceof Decision.Proceed<ComponentEvent, ComponentState> next
+        ? effects.persist(earlier).thenRun(_ -> shared.forget(ended.get())).followedBy(next)
+        : decision;
+  }
+
+  private Decision<ComponentEvent, ComponentState> dispatch(
+      ComponentState state, ComponentCommand command) {
     PendingEvents draft = new PendingEvents(state);
     return switch (command) {
       case ComponentCommand.Acquire acquire -> acquire(draft, acquire);
       case ComponentCommand.Release(var lease, var cause) -> {
+        SharedLeases.restore(draft, lease);
         LeaseDecisions.release(draft, lease);
         yield effects.persist(draft);
       }
@@ -252,9 +302,7 @@ public final class ComponentActor
     if (!draft.state().registered() || !node.isReconciled()) {
       return keepEarly(draft.state(), acquire);
     }
-    LeaseRequest request =
-        new LeaseRequest(
-            acquire.range(), asked, acquire.incarnation(), acquire.suspicion(), acquire.adopted());
+    LeaseRequest request = request(acquire);
     if (ports.releases().awaits(id.component(), wake)
         && LeaseDecisions.heldAlready(draft, request).isEmpty()) {
       early.keep(acquire, "waiting for the update rules");
@@ -264,7 +312,23 @@ public final class ComponentActor
     if (verdict instanceof LeaseVerdict.Await(long generation)) {
       loadCauses.awaited(generation, causeOf(acquire));
     }
-    List<ComponentEvent> events = draft.events();
+    return answer(draft.events(), verdict, request, acquire);
+  }
+
+  private LeaseRequest request(ComponentCommand.Acquire acquire) {
+    return new LeaseRequest(
+        acquire.range(),
+        new LeaseReply.Asked(id.component(), acquire.holder()),
+        acquire.incarnation(),
+        acquire.suspicion(),
+        acquire.adopted());
+  }
+
+  private Decision<ComponentEvent, ComponentState> answer(
+      List<ComponentEvent> events,
+      LeaseVerdict verdict,
+      LeaseRequest request,
+      ComponentCommand.Acquire acquire) {
     // The reply goes first, because a task is waiting for it.
     return Decision.<ComponentEvent, ComponentState>persistAll(events)
         .thenRun(after -> effects.answer(verdict, request, acquire.replyTo()))
@@ -294,6 +358,7 @@ public final class ComponentActor
 
   private Decision<ComponentEvent, ComponentState> renew(
       PendingEvents draft, ComponentCommand.Renew renew) {
+    SharedLeases.restore(draft, renew.lease());
     boolean held = LeaseDecisions.renew(draft, renew.lease());
     return effects
         .persist(draft)

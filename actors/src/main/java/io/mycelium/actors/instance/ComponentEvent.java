@@ -170,6 +170,19 @@ public sealed interface ComponentEvent {
   @EventType(name = "component.lease-released")
   record LeaseReleased(Lease lease) implements ComponentEvent {}
 
+  /**
+   * A lease that items and steps have shared is released.
+   *
+   * @param used the attempts that began and ended under it, which have no other event here
+   */
+  @EventType(name = "component.lease-shared")
+  record SharedLeaseReleased(Lease lease, List<LeaseHolder> used) implements ComponentEvent {
+    /** Copies the list. */
+    public SharedLeaseReleased {
+      used = List.copyOf(used);
+    }
+  }
+
   /** A lease has ended because a newer attempt of the same task asked for one. */
   @EventType(name = "component.lease-superseded")
   record LeaseSuperseded(Lease lease, long byAttempt) implements ComponentEvent {}

@@ -125,9 +125,13 @@ final class ComponentFold {
           conduct(version, is -> is.raised(to, evidence));
       case ComponentEvent.LeaseGranted(var lease) -> grant(lease);
       case ComponentEvent.LeaseReleased(var lease) -> leases = leases.without(lease);
+      case ComponentEvent.SharedLeaseReleased(var lease, var used) -> {
+        leases = leases.without(lease);
+        used.forEach(holder -> attempts = attempts.with(holder));
+      }
       case ComponentEvent.LeaseSuperseded(var lease, long byAttempt) ->
           leases = leases.without(lease);
-      case ComponentEvent.LeaseExpired(var lease, long silentMs) -> leases = leases.without(lease);
+      case ComponentEvent.LeaseExpired(var lease, long silentMs) -> expire(lease);
       case ComponentEvent.LeaseVoided(var lease, var reason) -> voidOne(lease);
     }
   }
@@ -172,7 +176,17 @@ final class ComponentFold {
 
   private void grant(Lease lease) {
     leases = leases.with(lease);
-    attempts = attempts.with(lease.holder());
+    if (!lease.holder().isShared()) {
+      attempts = attempts.with(lease.holder());
+    }
+  }
+
+  /** A shared lease that expires is remembered in place of the attempts that were not recorded. */
+  private void expire(Lease lease) {
+    leases = leases.without(lease);
+    if (lease.holder().isShared()) {
+      attempts = attempts.with(lease.holder());
+    }
   }
 
   private void discover(Version version, Digest root, String detail) {

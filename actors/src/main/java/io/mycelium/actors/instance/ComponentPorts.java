@@ -3,6 +3,7 @@ package io.mycelium.actors.instance;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.node.Drains;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,6 +17,7 @@ import java.util.function.LongSupplier;
  * @param clock stamps events and retries
  * @param nanos a monotonic clock for lease expiry and idleness; it pauses while the journal is
  *     unreachable, because a holder that has to recover can't renew then
+ * @param sharing whether all nodes can read the events of a shared lease
  */
 public record ComponentPorts(
     AgentPort hands,
@@ -24,4 +26,5 @@ public record ComponentPorts(
     Holders holders,
     Drains drains,
     InstantSource clock,
-    LongSupplier nanos) {}
+    LongSupplier nanos,
+    BooleanSupplier sharing) {}

@@ -169,7 +169,13 @@ final class InstanceEffects {
       case LeaseGranted(var lease) -> {
         heard(lease);
         hold(lease.generation(), state);
-        observed(lease.version(), true, lease.holder(), "lease granted");
+        if (!lease.holder().isShared()) {
+          observed(lease.version(), true, lease.holder(), "lease granted");
+        }
+      }
+      case ComponentEvent.SharedLeaseReleased(var lease, var used) -> {
+        released(lease, state);
+        used.forEach(holder -> observed(lease.version(), true, holder, "lease granted"));
       }
       case LeaseReleased(var lease) -> released(lease, state);
       case LeaseSuperseded(var lease, long byAttempt) ->
@@ -229,6 +235,9 @@ final class InstanceEffects {
 
   /** Tells the holder of a lease that it has ended. */
   void lost(Lease lease, ComponentState state, String reason) {
+    if (lease.holder().isShared()) {
+      return;
+    }
     if (state.hasEndedUnder(lease)) {
       ports.holders().lostWithNode(lease, reason);
     } else {

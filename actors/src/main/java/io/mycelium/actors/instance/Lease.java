@@ -30,4 +30,19 @@ public record Lease(
   public LeaseHolder holder() {
     return new LeaseHolder(task, attempt);
   }
+
+  /** The same right for another attempt. */
+  public Lease of(LeaseHolder other) {
+    return new Lease(
+        other.task(), other.attempt(), node, component, version, generation, incarnation, logIndex);
+  }
+
+  /** Whether the other is a shared lease on the same slot, so that this may be unrecorded. */
+  public boolean mayBeUnder(Lease other) {
+    return other.generation == generation
+        && other.incarnation == incarnation
+        && other.holder().isShared()
+        && other.node.equals(node)
+        && other.component.equals(component);
+  }
 }

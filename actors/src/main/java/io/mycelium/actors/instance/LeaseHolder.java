@@ -15,12 +15,20 @@ public record LeaseHolder(TaskId task, long attempt) {
    */
   public static final String OF_CORE = "fleet.security-";
 
+  /** The prefix of the ids under which items and steps share a lease; no such tasks exist. */
+  static final String SHARED = "fleet.shared-";
+
   /** Refuses an attempt below 1. */
   public LeaseHolder {
     if (attempt < 1) {
       throw new IllegalArgumentException(
           "attempt %d of task '%s' is not at least 1".formatted(attempt, task));
     }
+  }
+
+  /** Whether it stands for the items and steps that share a lease. */
+  public boolean isShared() {
+    return task.value().startsWith(SHARED);
   }
 
   /** Whether the node itself is the holder. */

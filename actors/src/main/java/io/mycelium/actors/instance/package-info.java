@@ -11,6 +11,9 @@
  * it ends, and may repeat each of them. A command with an outdated attempt, incarnation or
  * generation is refused, and the refusal is stored as an event.
  *
+ * <p>Items and steps in quick succession get their leases without a write, under one that they
+ * share: {@code SharedLeases}.
+ *
  * <p>After each recovery the entity asks for an inventory and resends open commands under their
  * original generation. The node agent does not redo finished work.
  */

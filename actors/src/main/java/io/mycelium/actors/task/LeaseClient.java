@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
@@ -72,6 +73,12 @@ final class LeaseClient {
         LoadOrder.of(current, fleet).stream()
             .filter(need -> !memory.isGranted(need) || isUnrecorded(current, need, memory))
             .toList();
+    if (!missing.isEmpty()
+        && current instanceof TaskState.Running running
+        && TaskOrigin.claimedBy(task).isBulk()) {
+      // This restores a lease that a lost instance had not recorded; a new one might differ.
+      renew(running, running.leases());
+    }
     boolean waits = false;
     for (NetworkTask.Need need : missing) {
       boolean isNamed = current.names(need.component());

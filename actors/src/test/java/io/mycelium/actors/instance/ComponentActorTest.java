@@ -46,6 +46,9 @@ class ComponentActorTest {
   private static final Duration TTL = Duration.ofDays(2);
   private static final Duration DRAIN = Duration.ofDays(3);
   private static final Duration GRACE = Duration.ofSeconds(30);
+  private static final ComponentSettings SETTINGS =
+      new ComponentSettings(
+          TTL, GRACE, NEVER, DRAIN, GRACE, Duration.ofSeconds(1), Duration.ofMinutes(5), TTL);
 
   private final RecordingAgent hands = new RecordingAgent(NODE);
   private final RecordingEntities entities = new RecordingEntities();
@@ -61,16 +64,7 @@ class ComponentActorTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  () ->
-                      new ComponentSettings(
-                          TTL,
-                          GRACE,
-                          NEVER,
-                          DRAIN,
-                          GRACE,
-                          Duration.ofSeconds(1),
-                          Duration.ofMinutes(5),
-                          TTL),
+                  () -> SETTINGS,
                   new ComponentPorts(
                       hands,
                       releases,
@@ -78,7 +72,8 @@ class ComponentActorTest {
                       (lease, reason) -> lost.add(lease.task() + "/" + lease.attempt()),
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      nanos::get),
+                      nanos::get,
+                      () -> true),
                   shard.getRef()));
 
   @AfterAll

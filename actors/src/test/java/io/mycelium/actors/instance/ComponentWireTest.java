@@ -75,6 +75,8 @@ class ComponentWireTest {
               ONE, Isolation.LAYER, Isolation.PROCESS, "leaked twice"),
           new ComponentEvent.LeaseGranted(LEASE),
           new ComponentEvent.LeaseReleased(LEASE),
+          new ComponentEvent.SharedLeaseReleased(
+              LEASE, List.of(new LeaseHolder(new TaskId("job.a.1"), 1))),
           new ComponentEvent.LeaseSuperseded(LEASE, 3),
           new ComponentEvent.LeaseExpired(LEASE, 30_000),
           new ComponentEvent.LeaseVoided(LEASE, "gone"),

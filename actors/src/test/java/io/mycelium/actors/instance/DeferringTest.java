@@ -76,7 +76,8 @@ class DeferringTest {
                       (lease, reason) -> {},
                       new Drains(),
                       () -> Instant.ofEpochMilli(millis.get()),
-                      nanos::get),
+                      nanos::get,
+                      () -> true),
                   shard.getRef()));
 
   @AfterAll

@@ -29,7 +29,8 @@ class InstanceEffectsTest {
               (lease, reason) -> {},
               new Drains(),
               InstantSource.fixed(Instant.EPOCH),
-              () -> 0),
+              () -> 0,
+              () -> true),
           TestInbox.<AgentReport>create().getRef(),
           () -> 1,
           new Deferring(() -> 0, () -> 0));

@@ -56,7 +56,8 @@ class ListedTest {
                       (lease, reason) -> {},
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      () -> 0),
+                      () -> 0,
+                      () -> true),
                   shard.getRef()));
 
   @AfterAll

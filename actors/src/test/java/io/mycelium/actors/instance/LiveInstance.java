@@ -41,6 +41,8 @@ final class LiveInstance {
   final FakeReleases releases = new FakeReleases();
   final List<String> lost = new CopyOnWriteArrayList<>();
 
+  volatile boolean sharing = true;
+
   private final AtomicLong nanos = new AtomicLong();
   final TestProbe<LeaseReply> replies;
   final TestProbe<RunnerCommand> runner;
@@ -73,7 +75,8 @@ final class LiveInstance {
                     (lease, reason) -> lost.add(lease.task() + ": " + reason),
                     new Drains(),
                     () -> Instant.ofEpochMilli(nanos.get() / 1_000_000),
-                    nanos::get),
+                    nanos::get,
+                    () -> sharing),
                 shard.getRef()));
     entity.clear();
     tell(new ComponentCommand.Registered(1));

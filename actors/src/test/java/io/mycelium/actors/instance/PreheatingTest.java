@@ -74,7 +74,8 @@ class PreheatingTest {
                       (lease, reason) -> {},
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      () -> 0),
+                      () -> 0,
+                      () -> true),
                   shard.getRef()));
 
   @AfterAll

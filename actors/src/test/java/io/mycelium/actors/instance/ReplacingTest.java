@@ -92,7 +92,8 @@ class ReplacingTest {
                       },
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      nanos::get),
+                      nanos::get,
+                      () -> true),
                   shard.getRef()));
     }
 

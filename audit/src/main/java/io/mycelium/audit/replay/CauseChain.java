@@ -14,6 +14,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskLeases;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -118,6 +119,7 @@ final class CauseChain {
     Set<InstanceId> instances = new LinkedHashSet<>();
     List<Loss> losses = new ArrayList<>();
     List<Recorded<?, ?>> first = new ArrayList<>();
+    List<Lease> ran = new ArrayList<>();
     TaskState state =
         history.replay(
             Kind.TASK,
@@ -127,6 +129,7 @@ final class CauseChain {
               if (first.isEmpty()) {
                 first.add(recorded);
               }
+              ran.addAll(TaskLeases.maybeShared(recorded.envelope()));
               steps
                   .add(recorded, Sentences.ofTask(id, recorded))
                   .putAll(files(recorded.event()).fields());
@@ -147,7 +150,7 @@ final class CauseChain {
     addOrigin(id);
     ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
-      InstanceTrail trail = new InstanceTrail(task.order().task());
+      InstanceTrail trail = new InstanceTrail(task.order().task(), ran);
       addAll(instance, trail.entries(history.instance(point, instance, time, trail)));
     }
     addLosses(losses);
@@ -239,7 +242,7 @@ final class CauseChain {
 
   /** Collects the steps of an instance, and returns its state in a sentence. */
   String ofInstance(InstanceId id) {
-    InstanceTrail trail = new InstanceTrail(null);
+    InstanceTrail trail = new InstanceTrail();
     ComponentState state = history.instance(history.pointAt(time), id, time, trail);
     if (state.equals(ComponentState.EMPTY)) {
       throw Lookup.missing(ResourceKind.INSTANCES, id.toString(), time);
@@ -306,7 +309,7 @@ final class CauseChain {
       switch (recorded.event()) {
         case ComponentEvent.BundleCached cached -> putEvidence(facts, cached.evidence());
         case ComponentEvent.DiscoveryStarted _ -> addSubmission(task, id.node(), recorded.time());
-        case ComponentEvent.LeaseGranted(Lease lease) ->
+        case ComponentEvent.LeaseGranted(Lease lease) when !lease.holder().isShared() ->
             addSubmission(lease.task(), id.node(), recorded.time());
         case ComponentEvent.LoadStarted e -> {
           if (task != null) {

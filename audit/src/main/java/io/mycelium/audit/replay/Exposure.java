@@ -141,12 +141,18 @@ final class Exposure {
 
   private List<Stay> stays(InstanceId instance, Instant time) {
     Stays stays = new Stays();
+    UnrecordedLeases unrecorded = new UnrecordedLeases();
     var _ =
         history.replay(
             History.Kind.INSTANCE,
             instance.toString(),
             time,
-            recorded -> stays.add(recorded.event(), recorded.time(), recorded.before()));
+            recorded -> {
+              stays.add(recorded.event(), recorded.time(), recorded.before());
+              unrecorded.add(recorded);
+            });
+    unrecorded.forEach(
+        history, time, lease -> Stays.used(stays.shared.get(lease.generation()), lease.task()));
     return stays.all;
   }
 
@@ -155,6 +161,9 @@ final class Exposure {
     private final List<Stay> all = new ArrayList<>();
     private final Map<Digest, Stay> onDisk = new HashMap<>();
     private final Map<Long, Stay> inMemory = new HashMap<>();
+
+    /** The slots that have had a shared lease, also those that have ended. */
+    private final Map<Long, @Nullable Stay> shared = new HashMap<>();
 
     void add(ComponentEvent event, Instant at, ComponentState before) {
       switch (event) {
@@ -165,6 +174,10 @@ final class Exposure {
         case ComponentEvent.BundleRemoved e -> end(onDisk.remove(e.root()), at, "deleted");
         case ComponentEvent.LoadStarted e ->
             inMemory.put(e.generation(), begin(e.root(), "memory", at, "still loaded"));
+        case ComponentEvent.LeaseGranted(Lease lease) when lease.holder().isShared() ->
+            shared.put(lease.generation(), inMemory.get(lease.generation()));
+        case ComponentEvent.SharedLeaseReleased(Lease lease, var holders) ->
+            holders.forEach(holder -> used(inMemory.get(lease.generation()), holder.task()));
         case ComponentEvent.LeaseGranted(Lease lease) ->
             used(inMemory.get(lease.generation()), lease.task());
         case ComponentEvent.LoadFailed e ->

@@ -240,11 +240,19 @@ final class History {
 
   /** Visits the envelopes with an id prefix after an index, in the order of the feed. */
   void feed(String prefix, long index, Consumer<Envelope> visitor) {
+    feed(prefix, index, Long.MAX_VALUE, visitor);
+  }
+
+  /** The same up to another index. */
+  void feed(String prefix, long index, long end, Consumer<Envelope> visitor) {
     long after = index;
     List<StoredRow> page;
     do {
       page = counted(journal.eventsAfter(after, prefix, PAGE));
       for (StoredRow row : page) {
+        if (row.ordering() > end) {
+          return;
+        }
         visitor.accept(row.envelope());
         after = row.ordering();
       }

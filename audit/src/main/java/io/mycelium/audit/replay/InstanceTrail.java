@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceTrail implements Consumer<Recorded<ComponentEvent, ComponentState>> {
   private final @Nullable TaskId task;
+  private final List<Lease> ran;
   private final Map<Version, Map<Class<?>, Entry>> bundles = new HashMap<>();
   private final Map<Long, Map<Class<?>, Entry>> slots = new HashMap<>();
   private final Map<Lease, Entry> grants = new HashMap<>();
@@ -36,9 +37,15 @@ final class InstanceTrail implements Consumer<Recorded<ComponentEvent, Component
   /** An event and the version that it concerns. */
   record Entry(Version version, Recorded<ComponentEvent, ComponentState> recorded) {}
 
-  /** A trail for the use by one task, or for the instance's last state if the task is null. */
-  InstanceTrail(@Nullable TaskId task) {
+  /** A trail for the instance's last state. */
+  InstanceTrail() {
+    this(null, List.of());
+  }
+
+  /** A trail for the use by one task, whose own events name the leases in {@code ran}. */
+  InstanceTrail(@Nullable TaskId task, List<Lease> ran) {
     this.task = task;
+    this.ran = ran;
   }
 
   @Override
@@ -69,6 +76,7 @@ final class InstanceTrail implements Consumer<Recorded<ComponentEvent, Component
       case ComponentEvent.SlotEndedNode e -> slot(e.generation(), recorded);
       case ComponentEvent.LeaseGranted e -> granted(e.lease(), recorded);
       case ComponentEvent.LeaseReleased e -> ended(e.lease(), recorded);
+      case ComponentEvent.SharedLeaseReleased e -> sharedEnded(e, recorded);
       case ComponentEvent.LeaseSuperseded e -> ended(e.lease(), recorded);
       case ComponentEvent.LeaseExpired e -> ended(e.lease(), recorded);
       case ComponentEvent.LeaseVoided e -> ended(e.lease(), recorded);
@@ -164,6 +172,18 @@ final class InstanceTrail implements Consumer<Recorded<ComponentEvent, Component
     if (lease.task().equals(task)) {
       select(lease.generation(), lease.version());
       select(entry);
+    } else if (ran.stream().anyMatch(own -> own.mayBeUnder(lease))) {
+      // The instance may be lost before it has recorded the task's lease.
+      select(lease.generation(), lease.version());
+    }
+  }
+
+  private void sharedEnded(
+      ComponentEvent.SharedLeaseReleased end, Recorded<ComponentEvent, ComponentState> recorded) {
+    ended(end.lease(), recorded);
+    if (end.used().stream().anyMatch(holder -> holder.task().equals(task))) {
+      select(end.lease().generation(), end.lease().version());
+      select(new Entry(end.lease().version(), recorded));
     }
   }
 

@@ -74,7 +74,7 @@ final class ReplayPoint implements Fold {
     }
     before.follow(envelope);
     ComponentEvent event = Kind.INSTANCE.events().decode(envelope.payload());
-    InstanceTrail trail = known == null ? new InstanceTrail(null) : known.trail();
+    InstanceTrail trail = known == null ? new InstanceTrail() : known.trail();
     // A trail asks an earlier state for its bundles and slots, never for its leases.
     ComponentState shape = RecordedViews.withoutAttempts(before.state(), false);
     trail.accept(new Recorded<>(index, envelope, event, shape));
@@ -128,7 +128,7 @@ final class ReplayPoint implements Fold {
         () -> {
           Envelope last = Envelope.decode(in.bytes());
           ComponentState state = in.state(STATES, ComponentState.class);
-          InstanceTrail trail = new InstanceTrail(null);
+          InstanceTrail trail = new InstanceTrail();
           in.each(() -> trail.accept(readRecorded(in)));
           point.instances.put(last.persistenceId(), new Instance(last, state, trail));
         });

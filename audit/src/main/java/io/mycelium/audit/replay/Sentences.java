@@ -201,6 +201,9 @@ final class Sentences {
           case ComponentEvent.SlotEndedNode e -> "was ended by " + release + ": " + e.evidence();
           case ComponentEvent.LeaseGranted e -> "granted " + lease(e.lease());
           case ComponentEvent.LeaseReleased e -> "got back " + lease(e.lease());
+          case ComponentEvent.SharedLeaseReleased e ->
+              "got back %s, under which %s had begun and ended"
+                  .formatted(lease(e.lease()), count(e.used().size(), "attempt"));
           case ComponentEvent.LeaseSuperseded e ->
               "ended %s in favour of attempt %d".formatted(lease(e.lease()), e.byAttempt());
           case ComponentEvent.LeaseExpired e ->
@@ -260,6 +263,10 @@ final class Sentences {
   }
 
   private static String lease(Lease lease) {
+    if (lease.holder().isShared()) {
+      return "a lease that items and steps share on %s@%s"
+          .formatted(lease.component(), lease.version());
+    }
     return "the lease of task %s (attempt %d) on %s@%s"
         .formatted(lease.task(), lease.attempt(), lease.component(), lease.version());
   }

@@ -125,6 +125,7 @@ final class WhatIfReplay {
             node.unloadAll(id.component());
         case ComponentEvent.LeaseGranted(Lease lease) -> node.use(held(lease.version()), lease);
         case ComponentEvent.LeaseReleased e -> release(e.lease());
+        case ComponentEvent.SharedLeaseReleased e -> release(e.lease());
         case ComponentEvent.LeaseSuperseded e -> release(e.lease());
         case ComponentEvent.LeaseExpired e -> release(e.lease());
         case ComponentEvent.LeaseVoided e -> release(e.lease());

@@ -9,6 +9,9 @@ import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
@@ -18,6 +21,7 @@ import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskLeases;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.retention.TrimmedType;
@@ -55,6 +59,10 @@ public final class SealedRemoval {
   static final int MIN_TRIMMED = 100;
 
   private static final int LOG_EVERY = 100_000;
+
+  /** The events of an instance that are read at a time in search of the end of a shared lease. */
+  private static final int LOOK_AHEAD = 16;
+
   private static final int PAGE = 500;
   private static final int ENTITIES_AT_ONCE = 5_000;
 
@@ -147,8 +155,42 @@ public final class SealedRemoval {
     }
     if (Retained.is(ComponentActor.KEY, id)) {
       Audited<ComponentState> instance = Retained.INSTANCE.upTo(journal, id, number);
-      needed.addInstance(instance.state(), isStillLoaded(instance));
+      boolean isStillLoaded = isStillLoaded(instance);
+      needed.addInstance(instance.state(), isStillLoaded);
+      addSharedAttempts(instance, isStillLoaded);
     }
+  }
+
+  /**
+   * A sealed task may have run under a shared lease, and be recorded only at that lease's end. If
+   * it never was, only its own events tell that it has run on the instance.
+   */
+  private void addSharedAttempts(Audited<ComponentState> sealed, boolean isStillLoaded) {
+    List<Lease> shared =
+        sealed.state().leases().stream().filter(lease -> lease.holder().isShared()).toList();
+    Audited<ComponentState> later = sealed;
+    for (long read = -1; read < later.sequenceNr() && holdsAny(later, shared); ) {
+      read = later.sequenceNr();
+      later = Retained.INSTANCE.after(later, journal, read + LOOK_AHEAD);
+    }
+    needed.addInstance(later.state(), isStillLoaded);
+    boolean hasUnrecorded =
+        holdsAny(later, shared)
+            || later.state().attempts().oldestFirst().stream().anyMatch(LeaseHolder::isShared);
+    if (isStillLoaded && hasUnrecorded) {
+      InstanceId instance = InstanceId.parse(Retained.nameOf(sealed.persistenceId()));
+      scan(
+          Retained.prefixOf(TaskActor.KEY),
+          through,
+          row ->
+              TaskLeases.maybeShared(row.envelope()).stream()
+                  .filter(lease -> new InstanceId(lease.node(), lease.component()).equals(instance))
+                  .forEach(lease -> needed.addTask(lease.task().value())));
+    }
+  }
+
+  private static boolean holdsAny(Audited<ComponentState> instance, List<Lease> leases) {
+    return leases.stream().anyMatch(instance.state().leases()::contains);
   }
 
   /** Whether a slot of this earlier state has not ended since. */

@@ -3,11 +3,19 @@ package io.mycelium.audit.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.instance.ComponentEvent;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
@@ -15,7 +23,10 @@ import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenEvent;
 import io.mycelium.actors.token.TokenHash;
 import io.mycelium.actors.token.TokenState;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.audit.retention.Retained;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which entities a removal keeps, whatever the store. */
 final class SealedRemovalTest {
@@ -77,6 +90,47 @@ final class SealedRemovalTest {
       assertThat(ids("Task|job.")).allMatch(item -> ids("Job|").contains(item.split("\\.", 2)[0]));
     }
     assertThat(ids("")).containsExactly(SealLog.ID);
+  }
+
+  /** The slot would answer a new task of the same id with the outcome of the earlier one. */
+  @ParameterizedTest
+  @ValueSource(strings = {"released", "expired", "open"})
+  void item_underASharedLease_staysWhileItsSlotIsLoaded(String end) throws IOException {
+    NodeId node = new NodeId("a".repeat(64));
+    ComponentId tool = new ComponentId("tool");
+    Version version = Version.parse("1.0.0");
+    String instance = "Component|" + new InstanceId(node, tool);
+    Lease shared = new Lease(new TaskId("fleet.shared-1"), 1, node, tool, version, 1, 1, 1);
+    Lease own = shared.of(new LeaseHolder(new TaskId("job.a.1"), 1));
+    log.write(
+        FleetSupervisor.KEY.name() + "|" + FleetSupervisor.ID,
+        FleetSupervisor.EVENTS,
+        List.of(new FleetEvent.NodeJoined(node, 1, NodeKind.RHIZOMORPH, 1)));
+    log.write(
+        instance,
+        ComponentActor.EVENTS,
+        List.of(
+            new ComponentEvent.Registered(1),
+            new ComponentEvent.DiscoveryStarted(version, Envelope.GENESIS, 1),
+            new ComponentEvent.LoadStarted(version, 1, Envelope.GENESIS, 1),
+            new ComponentEvent.SlotActivated(1, 1, 1),
+            new ComponentEvent.LeaseGranted(shared)));
+    log.begin("job.a.1");
+    log.append("job.a.1", new TaskEvent.Running(1, List.of(own)));
+    log.end("job.a.1");
+    log.run("job.elsewhere.1");
+    log.seal(LogSealer.FILE_BYTES);
+    if (!end.equals("open")) {
+      ComponentEvent last =
+          end.equals("released")
+              ? new ComponentEvent.SharedLeaseReleased(shared, List.of(own.holder()))
+              : new ComponentEvent.LeaseExpired(shared, 30_000);
+      log.write(instance, ComponentActor.EVENTS, List.of(last));
+    }
+
+    var _ = log.free();
+
+    assertThat(ids("Task|")).containsExactly("job.a.1");
   }
 
   @Test

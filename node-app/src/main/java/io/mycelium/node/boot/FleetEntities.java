@@ -2,6 +2,7 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetPorts;
@@ -220,7 +221,8 @@ final class FleetEntities implements Regions {
         holders,
         drains,
         ports.clock(),
-        ports.writableNanos());
+        ports.writableNanos(),
+        () -> ports.views().allows(Feature.SHARED_LEASES));
   }
 
   /** Replaces the placeholder that a gateway has put in the place of a worker's runner. */

@@ -1,0 +1,84 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.instance.Attempts;
+import io.mycelium.actors.instance.ComponentEvent;
+import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.task.TaskLeases;
+import io.mycelium.audit.replay.History.Recorded;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Finds the leases that an instance has granted under a shared one and not recorded, because it was
+ * lost first or is about to. The events of their tasks name them.
+ */
+final class UnrecordedLeases {
+  private final Map<Lease, Span> unreleased = new LinkedHashMap<>();
+
+  /** The life of a shared lease in the feed, and the attempts that were recorded until its end. */
+  private static final class Span {
+    private final long from;
+    private final Attempts earlier;
+    private final Set<LeaseHolder> later = new HashSet<>();
+    private long to = Long.MAX_VALUE;
+
+    Span(long from, Attempts earlier) {
+      this.from = from;
+      this.earlier = earlier;
+    }
+  }
+
+  /** Takes the next event of the instance. */
+  void add(Recorded<ComponentEvent, ComponentState> recorded) {
+    switch (recorded.event()) {
+      case ComponentEvent.LeaseGranted(Lease lease) when lease.holder().isShared() ->
+          unreleased.put(lease, new Span(recorded.index(), recorded.before().attempts()));
+      case ComponentEvent.LeaseGranted(Lease lease) -> recorded(lease.holder());
+      case ComponentEvent.SharedLeaseReleased(Lease lease, var used) -> {
+        unreleased.remove(lease);
+        used.forEach(this::recorded);
+      }
+      case ComponentEvent.LeaseExpired e -> end(e.lease(), recorded.index());
+      case ComponentEvent.LeaseVoided e -> end(e.lease(), recorded.index());
+      default -> {}
+    }
+  }
+
+  private void recorded(LeaseHolder holder) {
+    unreleased.values().stream()
+        .filter(span -> span.to == Long.MAX_VALUE)
+        .forEach(span -> span.later.add(holder));
+  }
+
+  private void end(Lease lease, long index) {
+    Span span = unreleased.get(lease);
+    if (span != null) {
+      span.to = index;
+    }
+  }
+
+  /** Visits each of those that an attempt had by a time, once. */
+  void forEach(History history, Instant time, Consumer<Lease> visitor) {
+    Set<LeaseHolder> seen = new HashSet<>();
+    unreleased.forEach(
+        (shared, span) ->
+            history.feed(
+                History.Kind.TASK.prefix(),
+                span.from,
+                span.to,
+                event ->
+                    TaskLeases.maybeShared(event).stream()
+                        .filter(lease -> lease.mayBeUnder(shared))
+                        .filter(lease -> span.earlier.of(lease.task()) < lease.attempt())
+                        .filter(lease -> !span.later.contains(lease.holder()))
+                        .filter(_ -> history.isBy(event.time().wall(), time))
+                        .filter(lease -> seen.add(lease.holder()))
+                        .forEach(visitor)));
+  }
+}
