@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The demo as a newcomer runs it: the main job, on a fleet of three processes of its own. */
 @Tag("slow")
 final class DemoEndToEnd {
-  private static final int STEPS = 20;
+  private static final int STEPS = 21;
 
   @TempDir private Path temp;
 

@@ -107,7 +107,7 @@ public record FleetTrust(
   }
 
   /** The node that the authority issued a certificate to. Its signatures outlast its expiry. */
-  NodeId nodeOf(byte[] certificate) throws CertificateException {
+  public NodeId nodeOf(byte[] certificate) throws CertificateException {
     return nodeOf(certificate, authorities());
   }
 

@@ -3,7 +3,9 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.MemorySize;
+import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.Times;
 import java.time.Duration;
@@ -78,6 +80,29 @@ public sealed interface AuditQuery {
       if (!DIGITS.matcher(digest).matches()) {
         throw new IllegalArgumentException(
             "'%s' is not a digest; give 8 to 64 lower-case hexadecimal digits".formatted(digest));
+      }
+    }
+  }
+
+  /**
+   * The history of one result, as far as the asker may read it. The answer is not signed.
+   *
+   * @param name a file's whole digest, or a task's whole id
+   * @param beyondUploads whether the history goes on at a task that made the content of an upload
+   */
+  record Attest(
+      boolean isFile, String name, boolean arguments, boolean beyondUploads, Principal asker)
+      implements AuditQuery {
+    /** Refuses a malformed name, and the digest of an empty file. */
+    public Attest {
+      if (!isFile) {
+        var _ = new TaskId(name);
+      } else if (!name.matches("[0-9a-f]{64}")) {
+        throw new IllegalArgumentException(
+            "'%s' is not a whole digest; give 64 lower-case hexadecimal digits".formatted(name));
+      } else if (name.equals(Digest.of(new byte[0]).hex())) {
+        throw new IllegalArgumentException(
+            "the file is empty, and all empty files are equal; use 'mycelium audit attest task ID'");
       }
     }
   }

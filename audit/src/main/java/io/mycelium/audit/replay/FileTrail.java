@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +26,7 @@ final class FileTrail {
   private final String digits;
   private final Runs runs;
   private final StoredLists lists;
+  private final Predicate<Mention> counts;
   private final Tasks makers = new Tasks();
   private final Tasks passers = new Tasks();
   private final Tasks users = new Tasks();
@@ -65,7 +67,8 @@ final class FileTrail {
     }
   }
 
-  private FileTrail(String digits, Runs runs, StoredLists lists) {
+  private FileTrail(String digits, Runs runs, StoredLists lists, Predicate<Mention> counts) {
+    this.counts = counts;
     this.runs = runs;
     this.lists = lists;
     this.digits = digits;
@@ -74,14 +77,8 @@ final class FileTrail {
   /** Reads the events of all tasks up to a time; refuses digits that name no file, or several. */
   static FileTrail find(
       History history, String digits, Instant time, Runs runs, StoredLists lists) {
-    FileTrail trail = new FileTrail(digits, runs, lists);
-    history.feed(
-        Kind.TASK.prefix(),
-        envelope -> {
-          if (history.isBy(envelope.time().wall(), time)) {
-            trail.read(envelope);
-          }
-        });
+    FileTrail trail = new FileTrail(digits, runs, lists, _ -> true);
+    trail.read(history, time);
     if (trail.digest.isEmpty()) {
       throw new AuditException(
           Outcome.Reason.NOT_FOUND,
@@ -93,6 +90,24 @@ final class FileTrail {
                   lists.failure().isPresent() ? "such a file, or " : ""));
     }
     return trail;
+  }
+
+  /** The trail of those mentions of a whole digest that count; empty if there is none. */
+  static Optional<FileTrail> search(
+      History history, String digest, Runs runs, StoredLists lists, Predicate<Mention> counts) {
+    FileTrail trail = new FileTrail(digest, runs, lists, counts);
+    trail.read(history, Instant.MAX);
+    return Optional.of(trail).filter(it -> it.makers.count + it.passers.count + it.users.count > 0);
+  }
+
+  private void read(History history, Instant time) {
+    history.feed(
+        Kind.TASK.prefix(),
+        envelope -> {
+          if (history.isBy(envelope.time().wall(), time)) {
+            read(envelope);
+          }
+        });
   }
 
   static List<TaskFile> inputs(TaskEvent event) {
@@ -160,12 +175,17 @@ final class FileTrail {
     }
     String task = taskOf(envelope);
     Role its = role == Role.OUTPUT && runs.isRun(task) ? Role.PASSED_ON : role;
-    return Optional.of(new Mention(task, envelope, event, its, found.getFirst()));
+    return Optional.of(new Mention(task, envelope, event, its, found.getFirst())).filter(counts);
   }
 
   /** The first task that made the file, or else passed it on, or else had it as an input. */
   Mention origin() {
     return (makers.count > 0 ? makers : passers.count > 0 ? passers : users).first.getFirst();
+  }
+
+  /** The number of events in which a task made the file. */
+  long makers() {
+    return makers.count;
   }
 
   /** The file's whole digest. */

@@ -240,12 +240,17 @@ final class History {
 
   /** Visits the envelopes with an id prefix after an index, in the order of the feed. */
   void feed(String prefix, long index, Consumer<Envelope> visitor) {
+    feed(prefix, index, (_, envelope) -> visitor.accept(envelope));
+  }
+
+  /** The same, each with its index. */
+  void feed(String prefix, long index, BiConsumer<Long, Envelope> visitor) {
     long after = index;
     List<StoredRow> page;
     do {
       page = counted(journal.eventsAfter(after, prefix, PAGE));
       for (StoredRow row : page) {
-        visitor.accept(row.envelope());
+        visitor.accept(row.ordering(), row.envelope());
         after = row.ordering();
       }
     } while (page.size() == PAGE);

@@ -64,9 +64,10 @@ final class JobSuppliers {
                 lineage.unread("job " + job.name());
               }
             });
+    boolean all = !unread.isEmpty() && lineage.observer().allowsGuesses();
     submission(job.name())
         .map(row -> (JobEvent.Submitted) JobActor.EVENTS.decode(row.envelope().payload()))
-        .ifPresent(first -> follow(job, first.plan(), named, !unread.isEmpty()));
+        .ifPresent(first -> follow(job, first.plan(), named, all));
   }
 
   private void follow(Awaited job, JobPlan plan, Set<String> named, boolean all) {

@@ -7,6 +7,7 @@ import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.attest.Provenance;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -82,6 +83,9 @@ public final class JournalAudit implements FleetAudit {
     }
   }
 
+  /** The answer to {@link AuditQuery.Attest}. */
+  public record Unsigned(Provenance history, List<String> notes) implements ApiRecord {}
+
   /**
    * An audit of one journal.
    *
@@ -155,6 +159,7 @@ public final class JournalAudit implements FleetAudit {
               yield why(key, time, chain.ofSetting(key), chain, notes);
             }
             case AuditQuery.WhyFile asked -> whyFile(history, asked, notes);
+            case AuditQuery.Attest asked -> attest(history, asked, notes);
             case AuditQuery.Libraries() -> exposure(history, notes).libraries();
             case AuditQuery.Exposure(List<String> purls, Instant time) -> {
               history.requireBegun(time);
@@ -268,6 +273,13 @@ public final class JournalAudit implements FleetAudit {
             : null;
     return new Explanation(
         trail.digest(), time, summary, chain.steps(), List.copyOf(notes), lineage);
+  }
+
+  private Unsigned attest(History history, AuditQuery.Attest query, Set<String> notes) {
+    ReleaseLog releases = PastReleases.at(history, known.get(), Instant.MAX).log();
+    StoredLists lists = new StoredLists(beside.files());
+    Provenance found = new ResultHistory(history, query, releases, lists, notes).collect();
+    return new Unsigned(found, List.copyOf(notes));
   }
 
   private Exposure exposure(History history, Set<String> notes) {

@@ -63,7 +63,34 @@ final class Lineage {
   private final Set<String> followed = new HashSet<>();
   private final Set<String> absent = new LinkedHashSet<>();
   private final Set<String> unread = new LinkedHashSet<>();
+  private Observer observer = new Observer() {};
   private long keptWeight;
+
+  /** Follows a walk, and may narrow it. */
+  interface Observer {
+    /** Takes a task or an item of a batch; returns whether the walk goes on to its inputs. */
+    default boolean visit(TracedTask task, int item, String owner) {
+      return true;
+    }
+
+    /** Takes a given file; returns whether the walk searches for a task that made its content. */
+    default boolean give(String who, TaskFile file) {
+      return true;
+    }
+
+    /** Takes the reason why the walk has missed something. */
+    default void gap(String reason) {}
+
+    /** Whether this task counts as the maker of a given file. */
+    default boolean mayRead(TracedTask task) {
+      return true;
+    }
+
+    /** Whether all possible suppliers stand in for one that is not known, as in an expired list. */
+    default boolean allowsGuesses() {
+      return true;
+    }
+  }
 
   private record OpenRun(String id, Deque<Consumer<RunSuppliers>> work) {}
 
@@ -76,10 +103,22 @@ final class Lineage {
     this.jobs = new JobSuppliers(this, history);
   }
 
+  Lineage observedBy(Observer other) {
+    observer = other;
+    return this;
+  }
+
+  Observer observer() {
+    return observer;
+  }
+
   /** The lineage of a task or of an item of a batch; of a run, that of all its steps. */
   AuditApi.Lineage ofTask(String id, int item) {
     TracedTask task = task(id);
     if (runs.isRun(id)) {
+      if (!observer.visit(task, 0, "")) {
+        return walk();
+      }
       RunSteps record = runs.steps(id);
       record.steps().stream()
           .flatMap(step -> record.items(step.name()).stream())
@@ -166,12 +205,17 @@ final class Lineage {
       return;
     }
     if (history.isIdReused(envelope)) {
+      observer.gap(
+          "an uploaded file was made by a task whose id is in use again; --stop-at-uploads ends there");
       notes.add(
           "An earlier task with the id %s made '%s'; 'mycelium audit why file %s --all' goes on from there."
               .formatted(id, made.getFirst().name(), made.getFirst().digest().hex()));
       return;
     }
     TracedTask task = task(id);
+    if (!observer.mayRead(task)) {
+      return;
+    }
     Set<String> received = new HashSet<>();
     lists
         .expand(task.inputs(0))
@@ -216,7 +260,9 @@ final class Lineage {
   private void visit(TracedTask task, int item) {
     Giver giver = giverOf(task);
     String owner = giver.to().startsWith("job ") ? giver.to() : "";
-    followInputs(task, item, groups.add(task, item, owner, giver.who()));
+    if (observer.visit(task, item, owner)) {
+      followInputs(task, item, groups.add(task, item, owner, giver.who()));
+    }
   }
 
   private void followInputs(TracedTask task, int item, Set<String> sources) {
@@ -257,7 +303,7 @@ final class Lineage {
       if (!StoredLists.isList(packed) || followed.add(giver.to() + " " + packed)) {
         lists
             .expand(List.of(packed))
-            .filter(_ -> fits(given.size()))
+            .filter(file -> observer.give(giver.who(), file) && fits(given.size()))
             .forEach(file -> given.add(giver, file));
       }
     }
@@ -289,6 +335,7 @@ final class Lineage {
   /** Whether a collection of this size may grow; notes it if not. */
   boolean fits(int size) {
     if (size >= MAX_TRACED) {
+      observer.gap("it has more than %d tasks or files".formatted(MAX_TRACED));
       notes.add(
           "The lineage is incomplete, because it has more than %d tasks or files; 'mycelium audit why task ID --all' shows a part."
               .formatted(MAX_TRACED));
@@ -303,12 +350,16 @@ final class Lineage {
 
   private void addNotes() {
     if (!absent.isEmpty()) {
+      observer.gap("the log lacks the events of " + Sentences.few(absent));
       notes.add(
           "The lineage is incomplete, because this log lacks %s: %s."
               .formatted(Sentences.count(absent.size(), "task"), Sentences.few(absent)));
     }
     lists.failure().ifPresent(failure -> notes.add(failure + "."));
     if (!unread.isEmpty()) {
+      observer.gap(
+          "the lists of files of %s have expired, or can't be read now"
+              .formatted(Sentences.few(unread)));
       notes.add(
           "The lists of %s could not be read. The lineage goes on with all items of the job, or all needed steps and all inputs of the run, so it may show more than was used."
               .formatted(Sentences.few(unread)));

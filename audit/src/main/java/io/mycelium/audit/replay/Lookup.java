@@ -45,7 +45,7 @@ final class Lookup {
   }
 
   /** The batch that stands for an item without a task of its own. */
-  private static Optional<String> batchOf(History history, String id, Instant time) {
+  static Optional<String> batchOf(History history, String id, Instant time) {
     return TaskOrigin.claimedBy(id, TaskOrigin.Item.class)
         .flatMap(
             item ->

@@ -36,13 +36,17 @@ final class ProgramSentences {
         .collect(Collectors.joining());
   }
 
-  private static String words(Manifest bundle) {
+  /** The folders and devices of the host that a bundle may use. */
+  static List<String> ofHost(Manifest bundle) {
     SandboxSpec spec = bundle.program().map(program -> program.sandbox()).orElse(SandboxSpec.NONE);
-    List<String> offered =
-        Stream.concat(
-                spec.folders().stream().map("folder '%s'"::formatted),
-                spec.devices().stream().map("device '%s'"::formatted))
-            .toList();
+    return Stream.concat(
+            spec.folders().stream().map("folder '%s'"::formatted),
+            spec.devices().stream().map("device '%s'"::formatted))
+        .toList();
+  }
+
+  private static String words(Manifest bundle) {
+    List<String> offered = ofHost(bundle);
     return bundle.image().map(image -> ", in " + image).orElse("")
         + (offered.isEmpty()
             ? ""

@@ -96,6 +96,9 @@ final class RunSuppliers {
     TracedTask task = lineage.task(id);
     Place place = places.get(id);
     String owner = place == null ? starter : named(place.step());
+    if (!lineage.observer().visit(task, 0, owner)) {
+      return;
+    }
     List<TaskFile> files = new ArrayList<>();
     for (TaskFile file : task.given(0)) {
       // All items of a step may share a list.
@@ -131,6 +134,9 @@ final class RunSuppliers {
   private void follow(Use use, TaskFile file) {
     if (StoredLists.isList(file)) {
       lineage.unread(use.task());
+      if (!lineage.observer().allowsGuesses()) {
+        return;
+      }
       use.needs().forEach(step -> takeAll(use, step));
       takeAllInputs();
       if (use.needs().isEmpty()) {
@@ -146,6 +152,13 @@ final class RunSuppliers {
     if (takeNamed(use, file, task -> task.mayHaveMade(key))) {
       takeUnreadLists();
     } else if (!takeEqual(use, file)) {
+      if (!lineage.observer().allowsGuesses()
+          && inputs.keySet().stream().noneMatch(input -> input.digest().equals(file.digest()))) {
+        lineage
+            .observer()
+            .gap("the input '%s' of %s has no known origin".formatted(file.name(), use.task()));
+        return;
+      }
       use.sources().add(OF_RUN);
       if (unreadLists.stream().anyMatch(list -> list.from() != null)) {
         takeUnreadLists();

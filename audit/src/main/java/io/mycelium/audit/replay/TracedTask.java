@@ -134,6 +134,11 @@ final class TracedTask {
             });
   }
 
+  /** Its own component. */
+  String component() {
+    return release.split("@", 2)[0];
+  }
+
   boolean isAbsent() {
     return submitted == 0;
   }

@@ -14,6 +14,8 @@ import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +59,18 @@ final class ReusedIdsTest {
             .contains("which ran c@1.0.0", "A later task")
             .doesNotContain("2.0.0");
         assertThat(why.apply(later)).contains("which ran c@2.0.0").doesNotContain("A later task");
+      }
+      for (List<String> limit : List.of(List.<String>of(), List.of("c"))) {
+        Principal asker = new Principal("olga", Role.VIEWER, limit, "");
+        try (JournalReader all = new ArchivedJournal(log.proof().withSealed(Instant.MAX), node)) {
+          var query = new AuditQuery.Attest(true, earlier.digest().hex(), true, true, asker);
+          assertThat(
+                  new JournalAudit(all, () -> ReleaseLog.rootedIn(SignedLog.TRUST.root()))
+                      .answer(query, _ -> {})
+                      .toString())
+              .contains("c@1.0.0")
+              .doesNotContain("2.0.0");
+        }
       }
     }
   }

@@ -15,6 +15,10 @@ import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.actors.release.ReleaseLogActor;
+import io.mycelium.actors.release.ReleaseLogEvent;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepsRecorded;
@@ -27,15 +31,26 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.routes.AuditApi.Explanation;
 import io.mycelium.persistence.MemoryJournal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,8 +68,9 @@ final class FileJournal extends MemoryJournal {
   static final Cause ADA = Cause.of("ada", "submit");
 
   private static final NodeId NODE = new NodeId("ab".repeat(32));
-  private static final ReleaseLog RELEASES =
-      ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
+  static final SigningKey ROOT = SigningKey.generate(new SecureRandom());
+  static final SigningKey PUBLISHER = SigningKey.generate(new SecureRandom());
+  private static final ReleaseLog RELEASES = ReleaseLog.rootedIn(ROOT.publicKeys());
 
   private final Map<Digest, byte[]> lists = new HashMap<>();
 
@@ -82,6 +98,10 @@ final class FileJournal extends MemoryJournal {
 
   /** The answer of a fleet, or of an export, which has no lists. */
   Explanation ask(AuditQuery query, boolean export) {
+    return ask(query, export, Explanation.class);
+  }
+
+  <T> T ask(AuditQuery query, boolean export, Class<T> type) {
     JournalAudit.Beside none = JournalAudit.Beside.NONE;
     JournalAudit.Beside beside =
         export
@@ -93,7 +113,46 @@ final class FileJournal extends MemoryJournal {
                 none.clock());
     Map<String, Object> answer =
         new JournalAudit(this, () -> RELEASES, null, beside).answer(query, _ -> {});
-    return Records.read(Json.MAPPER.valueToTree(answer), Explanation.class);
+    return Records.read(Json.MAPPER.valueToTree(answer), type);
+  }
+
+  /** Publishes the release that all tasks run. */
+  void publish(Path folder) throws IOException {
+    Path bundle = folder.resolve("books.bundle");
+    Path content = Files.writeString(folder.resolve("content"), "code");
+    var _ =
+        new PreparedBundle(
+                Declaration.of(BOOKS, VERSION, "books.Main", "books"),
+                Map.of("lib/books.jar", content))
+            .sign(PUBLISHER, bundle);
+    try (BundleReader reader = BundleReader.open(bundle)) {
+      ReleaseLog log = RELEASES;
+      for (ReleaseStatement said :
+          List.of(
+              new ReleaseStatement.Delegate(new NamePattern("books"), PUBLISHER.publicKeys()),
+              ReleaseStatement.Publish.of(
+                  ComponentSignatureVerifier.verify(reader.envelope(), PUBLISHER.publicKeys())))) {
+        SignedStatement signed =
+            SignedStatement.sign(
+                said, ROOT.id(), said instanceof ReleaseStatement.Publish ? PUBLISHER : ROOT);
+        log = log.replayed(signed);
+        write(
+            PastReleases.ENTITY,
+            ADA,
+            ReleaseLogActor.EVENTS.encode(
+                new ReleaseLogEvent.Appended(
+                    log.head().lastIndex(), log.head().root(), signed.cose())));
+      }
+    }
+  }
+
+  void erase(String task) {
+    Erasure entry = new Erasure(new TaskId(task), false, 0, List.of(), List.of(), 0);
+    write(
+        Erasure.ENTITY,
+        ADA,
+        KeyValueActor.EVENTS.encode(
+            new KeyValueEvent.Put(Erasure.KEY, entry.json().getBytes(UTF_8), 1)));
   }
 
   void task(String id, Cause cause, TaskEvent event) {
@@ -104,10 +163,14 @@ final class FileJournal extends MemoryJournal {
     task(id, cause, new TaskEvent.Submitted(new TaskId(id), body, Envelope.GENESIS, cause));
   }
 
-  void succeed(String id, String result, List<TaskFile> outputs) {
-    Lease lease = new Lease(new TaskId(id), 1, NODE, BOOKS, VERSION, 1, 1, 1);
+  void start(String id, ComponentId component) {
+    Lease lease = new Lease(new TaskId(id), 1, NODE, component, VERSION, 1, 1, 1);
     task(id, ADA, new TaskEvent.Placed(1, NODE, 1, List.of()));
     task(id, ADA, new TaskEvent.Running(1, List.of(lease)));
+  }
+
+  void succeed(String id, String result, List<TaskFile> outputs) {
+    start(id, BOOKS);
     task(
         id,
         ADA,

@@ -10,6 +10,8 @@ import picocli.CommandLine.Command;
     subcommands = {
       AuditVerifyCommand.class,
       AuditExportCommand.class,
+      AuditAttestCommand.class,
+      AuditProofKeyCommand.class,
       AuditCheckpointsCommand.class,
       AuditWitnessCommand.class,
       AuditAtCommand.class,
@@ -21,6 +23,7 @@ import picocli.CommandLine.Command;
 public final class AuditCommand extends CommandGroup {
 
   public AuditCommand() {
-    super("verify, export, checkpoints, witness, at, diff, why, what-if, exposure");
+    super(
+        "verify, export, attest, proof-key, checkpoints, witness, at, diff, why, what-if, exposure");
   }
 }

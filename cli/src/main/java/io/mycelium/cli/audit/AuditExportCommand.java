@@ -61,6 +61,18 @@ final class AuditExportCommand extends FleetCommand {
   @Override
   public Integer call() {
     ExportOrder order = order();
+    Path target = newFile(file);
+    long bytes = withProgress("", status -> write(order, target, status));
+    Resource written =
+        new Resource(
+            target.toString(), Map.of("bytes", bytes, "format", order.format().toString()));
+    return done(
+        written,
+        "exported the event log to %s, %d KiB".formatted(target, Math.ceilDiv(bytes, 1024)));
+  }
+
+  /** The whole path of a file to create; refuses one that exists, or has no folder. */
+  static Path newFile(Path file) {
     Path target = file.toAbsolutePath().normalize();
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new RefusedException(
@@ -70,13 +82,7 @@ final class AuditExportCommand extends FleetCommand {
       throw new RefusedException(
           "the folder of %s does not exist; create it or choose another".formatted(target));
     }
-    long bytes = withProgress("", status -> write(order, target, status));
-    Resource written =
-        new Resource(
-            target.toString(), Map.of("bytes", bytes, "format", order.format().toString()));
-    return done(
-        written,
-        "exported the event log to %s, %d KiB".formatted(target, Math.ceilDiv(bytes, 1024)));
+    return target;
   }
 
   private ExportOrder order() {

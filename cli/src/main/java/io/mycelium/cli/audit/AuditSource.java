@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.AttestApi;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.Call;
 import io.mycelium.machine.identity.NodeNameFiles;
@@ -112,7 +113,7 @@ final class AuditSource implements NameSource {
     return last.getFirst().result();
   }
 
-  private static Call<Void, ?> call(AuditQuery query) {
+  static Call<Void, ?> call(AuditQuery query) {
     return switch (query) {
       case AuditQuery.At(Instant time, List<ResourceKind> kinds, String name, boolean open) ->
           AuditApi.GET_FLEET_AT
@@ -138,6 +139,11 @@ final class AuditSource implements NameSource {
           AuditApi.EXPLAIN_SETTING.at().query("key", key).query("at", time);
       case AuditQuery.WhyFile(String digest, Instant time, boolean all) ->
           AuditApi.EXPLAIN_FILE.at(digest).query("at", time).query("all", all ? true : null);
+      case AuditQuery.Attest asked ->
+          (asked.isFile() ? AttestApi.ATTEST_FILE : AttestApi.ATTEST_TASK)
+              .at(asked.name())
+              .query("no-arguments", !asked.arguments())
+              .query("stop-at-uploads", !asked.beyondUploads());
       case AuditQuery.WhatIf limits ->
           AuditApi.REPLAY_WHAT_IF
               .at()

@@ -1,6 +1,7 @@
 package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.audit.attest.Attestation;
 import io.mycelium.audit.proof.Countersignature;
 import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.audit.proof.Verdict;
@@ -21,21 +22,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Verifies the event log of a fleet, running or stopped, or an export. */
+/** Verifies the event log of a fleet, running or stopped, an export, or a proof. */
 @Command(
     name = "verify",
     description =
-        "Checks the event log or an export against its hash chains and signed checkpoints. Exits"
-            + " with 1 if something was changed.")
+        "Checks the event log or an export against its hash chains and signed checkpoints, or a proof from 'audit attest'. Exits with 1 if something was changed, or if a proof has a gap.")
 final class AuditVerifyCommand extends FleetCommand {
 
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "An export or an archive; it needs no fleet (default: the fleet's log).")
+      description =
+          "An export, an archive or a proof; it needs no fleet (default: the fleet's log).")
   private @Nullable Path file;
 
   @Mixin private final ProofOptions proof = new ProofOptions();
+  @Mixin private final SubjectOptions subjects = new SubjectOptions();
 
   @Option(
       names = "--skip-archives",
@@ -49,6 +51,12 @@ final class AuditVerifyCommand extends FleetCommand {
 
   @Override
   public Integer call() throws IOException {
+    if (file != null && (subjects.isGiven() || Attestation.isIn(file))) {
+      return subjects.verify(file, proof, this);
+    }
+    if (subjects.isGiven()) {
+      throw usage("--subject and --log apply to a proof; name the file from 'audit attest'");
+    }
     JsonNode answer = file == null ? ofFleet() : ofFile(file);
     LogVerdict verdict = Records.read(answer, LogVerdict.class);
     done(answer, String.join("\n", verdict.summary()));

@@ -5,6 +5,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.Trails;
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.TerminalText;
@@ -121,7 +122,7 @@ final class AuditWhyCommand extends QueryCommand {
   }
 
   /** A whole digest is taken as a digest, even if a local file has that name. */
-  private String digest(String typed) {
+  static String digest(String typed, BaseCommand command) {
     String digits = typed.toLowerCase(Locale.ROOT).replaceFirst("^sha256:", "");
     Path file = Path.of(typed);
     if (AuditQuery.WhyFile.DIGITS.matcher(digits).matches()
@@ -133,14 +134,20 @@ final class AuditWhyCommand extends QueryCommand {
           "'%s' is neither a local file nor a digest of 8 to 64 hexadecimal digits"
               .formatted(typed));
     }
-    return withProgress(
+    return digestOf(file, command);
+  }
+
+  static String digestOf(Path file, BaseCommand command) {
+    return command.withProgress(
         "",
-        status -> FileTransfers.identify(file, new TransferProgress(status, typed, 0, 1)).digest());
+        status ->
+            FileTransfers.identify(file, new TransferProgress(status, file.toString(), 0, 1))
+                .digest());
   }
 
   private AuditQuery query() {
     if (subject.size() == 2 && subject.getFirst().matches("files?")) {
-      return new AuditQuery.WhyFile(digest(subject.getLast()), time, all);
+      return new AuditQuery.WhyFile(digest(subject.getLast(), this), time, all);
     }
     if (subject.size() == 2
         && ResourceKind.named(subject.getFirst()).equals(Optional.of(ResourceKind.TASKS))) {

@@ -1,12 +1,14 @@
 package io.mycelium.cli.audit;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.attest.Attestation;
 import io.mycelium.audit.proof.Countersignature;
 import io.mycelium.audit.proof.Demands;
 import io.mycelium.audit.proof.ExportReader;
 import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.audit.proof.Verdict;
 import io.mycelium.audit.proof.Verifier;
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.RevokedNode;
@@ -15,6 +17,7 @@ import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,20 +31,20 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options that say whose signatures an export needs. */
+/** The options that say whose signatures an export or a proof needs. */
 final class FleetDemand {
   @Option(
       names = "--root",
       paramLabel = "DIGEST",
       converter = DigestConverter.class,
-      description = "Demands that the export is of the fleet with this root key.")
+      description = "Demands that the file is of the fleet with this root key.")
   private @Nullable Digest root;
 
   @Option(
       names = "--authority",
       paramLabel = "DIGEST",
       converter = DigestConverter.class,
-      description = "Demands that the export is of the fleet with this certificate authority.")
+      description = "Demands that the file is of the fleet with this certificate authority.")
   private @Nullable Digest authority;
 
   @Option(
@@ -77,6 +80,31 @@ final class FleetDemand {
       Map<NodeId, Instant> revoked =
           releases == null ? Map.of() : revokedIn(releases, export, trust, progress);
       return Verifier.ofFile(export, new Demands(revoked, witnessed), progress);
+    } catch (AuditException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Verifies the signature of a proof. Anybody can sign one, so a digest is required. */
+  Attestation attestation(Path file, BaseCommand command) {
+    if (root == null && authority == null) {
+      throw command.usage(
+          "a proof needs --root DIGEST or --authority DIGEST, since anybody can sign one; ask the fleet's operator, for whom 'mycelium audit attest' has printed it");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      Attestation proof = ProofReport.read(file.toString(), in);
+      demand(file, proof.trust());
+      // The thief of a key can give a proof any date, so no date excuses a revoked signer.
+      if (releases != null
+          && revokedIn(releases, file, proof.trust(), _ -> {}).containsKey(proof.signer())) {
+        throw new RefusedException(
+            "%s is NOT VERIFIED: its signer, node %s, has been revoked; have the fleet attest the result again"
+                .formatted(file, proof.signer().shortForm()));
+      }
+      return proof;
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
     } catch (AuditException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

@@ -1,7 +1,9 @@
 package io.mycelium.cli.audit;
 
+import io.mycelium.audit.attest.Attestation;
 import io.mycelium.audit.proof.Countersignature;
 import io.mycelium.audit.proof.Verdict;
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.client.PublicKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,6 +64,11 @@ final class ProofOptions {
     return IntStream.range(0, files.size())
         .mapToObj(i -> AuditWitnessCommand.read(files.get(i), PublicKeys.read(witnesses.get(i))))
         .toList();
+  }
+
+  /** Verifies the signature of a proof; refuses one of another fleet. */
+  Attestation attestation(Path file, BaseCommand command) {
+    return fleet.attestation(file, command);
   }
 
   /** Verifies an export; refuses one of another fleet. */

@@ -64,9 +64,10 @@ final class MainJob {
     step("second node: from the first", () -> using.index("node-2", Using.Origin.ONE_PEER));
     step("third node: from both peers", () -> using.index("node-3", Using.Origin.TWO_PEERS));
     step("second use: a memory hit", using::searchTwice);
-    // The next two steps run while text-search has to stay idle for its unload.
+    // The next three steps run while text-search has to stay idle for its unload.
     step("a script is published, and run on an uploaded file", using::script);
     step("a pipeline runs twice, and reuses its results", reusing::pipelineTwice);
+    step("its result is attested, and the proof is verified", reusing::attested);
     step("an idle component is unloaded", using::unloads);
     step("configuration reaches all nodes", using::configures);
     step("a service wakes from zero replicas", waking::fromZero);

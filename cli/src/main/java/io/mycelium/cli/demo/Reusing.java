@@ -9,7 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A pipeline runs twice, and its second run reuses all results of the first. */
+/**
+ * A pipeline runs twice, and its second run reuses all results of the first. A proof shows how the
+ * result was made.
+ */
 final class Reusing {
   private static final List<String> TEXTS = List.of("one", "two three", "four five six");
   private static final String WORDS = "6";
@@ -54,6 +57,21 @@ final class Reusing {
     figures.put("second-run-ms", run("second", 0, tasks));
     figures.put("reused", tasks);
     return figures;
+  }
+
+  Map<String, Object> attested() throws IOException {
+    String result = file("second").resolve("stdout").toString();
+    String proof = file("total.proof").toString();
+    shell.run("audit", "attest", result, "--out", proof);
+    String root = shell.json("audit", "verify").path("root").asText();
+    String said = shell.run("audit", "verify", proof, "--subject", result, "--root", root);
+    said.lines().limit(2).forEach(shell::say);
+    long steps = said.lines().filter(line -> line.contains(" of words@")).count();
+    StepFailedException.require(
+        steps == TEXTS.size() + 1, "the proof names %d tasks: %s".formatted(steps, said));
+    shell.refused(
+        "audit", "verify", proof, "--subject", file("texts/0.txt").toString(), "--root", root);
+    return Map.of("proof-bytes", Files.size(Path.of(proof)));
   }
 
   /** Checks the counts of tasks and the result, and returns the milliseconds of the run. */

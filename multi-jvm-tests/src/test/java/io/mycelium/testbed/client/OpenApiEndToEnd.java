@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -238,6 +239,9 @@ final class OpenApiEndToEnd {
     fleet.tasks().awaitSuccess("reads");
     call("getTask", "reads");
     call("explainFile", digest);
+    String payload = call("attestTask", "reads").at("/proof/payload").asText();
+    String statement = new String(Base64.getDecoder().decode(payload), UTF_8);
+    call("attestFile", TestJson.parse(statement).at("/subject/0/digest/sha256").asText());
   }
 
   private void reads(String node) {

@@ -1,8 +1,10 @@
 package io.mycelium.node.proof;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.checkpoint.CheckpointEndpoint;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.attest.Attestation;
 import io.mycelium.audit.proof.ArchivedJournal;
 import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.audit.proof.CheckpointSigner;
@@ -13,6 +15,7 @@ import io.mycelium.audit.proof.NodeCheckpoints;
 import io.mycelium.audit.proof.NodeKey;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.proof.Witnesses;
+import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.audit.replay.ReplayPoints;
@@ -25,9 +28,12 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
+import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.routes.AttestApi;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.machine.settings.SavedViewSettings;
@@ -209,8 +215,24 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
       if (answer.get("notes") instanceof List<?> notes) {
         answer.put("notes", Stream.concat(notes.stream(), doubts(answer).stream()).toList());
       }
-      return answer;
+      return query instanceof AuditQuery.Attest ? signed(answer) : answer;
     };
+  }
+
+  private Map<String, Object> signed(Map<String, Object> answer) {
+    if (hasAlarm() || sealing.difference().isPresent()) {
+      throw new AuditException(
+          Outcome.Reason.CONFLICT,
+          "this node has raised an alarm about the event log, and signs nothing; run 'mycelium audit verify'");
+    }
+    var found = Records.read(Json.MAPPER.valueToTree(answer), JournalAudit.Unsigned.class);
+    JsonNode envelope =
+        Attestation.sign(
+            found.history().named(context.names().get().nameOfId()),
+            proof.trust(),
+            NodeKey.of(context.self().identity()),
+            Instant.ofEpochMilli(InstantSource.system().millis()));
+    return new AttestApi.Attested(envelope, found.notes()).fields();
   }
 
   private List<String> doubts(Map<String, Object> answer) {

@@ -6,6 +6,7 @@ import io.mycelium.audit.replay.Trails;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.AttestApi;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.Operation;
 import java.io.IOException;
@@ -42,6 +43,8 @@ final class AuditRoutes {
         query(AuditApi.EXPLAIN_NODE, audit, AuditRoutes::whyNode),
         query(AuditApi.EXPLAIN_INSTANCE, audit, AuditRoutes::whyInstance),
         query(AuditApi.EXPLAIN_FILE, audit, AuditRoutes::whyFile),
+        query(AttestApi.ATTEST_FILE, audit, request -> attest(request, true, "digest")),
+        query(AttestApi.ATTEST_TASK, audit, request -> attest(request, false, "task")),
         query(
             AuditApi.EXPLAIN_SETTING,
             audit,
@@ -93,6 +96,15 @@ final class AuditRoutes {
   private static AuditQuery whyFile(ApiRequest request) {
     return new AuditQuery.WhyFile(
         request.path("digest"), request.timeOrNow("at"), isSet(request, "all"));
+  }
+
+  private static AuditQuery attest(ApiRequest request, boolean isFile, String placeholder) {
+    return new AuditQuery.Attest(
+        isFile,
+        request.path(placeholder),
+        !request.flag("no-arguments"),
+        !request.flag("stop-at-uploads"),
+        request.who());
   }
 
   private static AuditQuery whatIf(ApiRequest request) {

@@ -13,6 +13,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.AttestApi;
 import io.mycelium.fleet.routes.DiscoveryApi;
 import io.mycelium.fleet.routes.ExtensionsApi;
 import io.mycelium.fleet.routes.FilesApi;
@@ -44,6 +45,8 @@ public final class ComponentScope {
    */
   private static final Set<Operation<?, ?>> OPEN =
       Set.of(
+          AttestApi.ATTEST_FILE,
+          AttestApi.ATTEST_TASK,
           SecurityApi.GET_PRINCIPAL,
           SecurityApi.GET_IDENTITY,
           ResourcesApi.LIST_RESOURCES,

@@ -1,0 +1,129 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.audit.attest.Provenance;
+import io.mycelium.audit.replay.History.Kind;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.persistence.JournalReader;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a {@link Provenance} with an event log, whose files and keys are not at hand. */
+public final class ProvenanceCheck {
+  private final Map<Long, Envelope> named = new HashMap<>();
+  private final Set<Provenance.Bundle> bundles = new HashSet<>();
+  private final StoredLists lists = new StoredLists(JournalAudit.Beside.NONE.files());
+  private final ReleaseLog releases;
+  private int listed;
+
+  private ProvenanceCheck(ReleaseLog releases) {
+    this.releases = releases;
+  }
+
+  /**
+   * Returns the number of steps whose files could not be compared, since they are in stored lists
+   * or encrypted.
+   *
+   * @throws AuditException at the first difference
+   */
+  public static int against(Provenance history, JournalReader log, PublicKeySet root) {
+    ProvenanceCheck check = new ProvenanceCheck(JournalAudit.releases(log, root));
+    Set<Long> wanted =
+        history.steps().stream()
+            .flatMap(step -> step.events().stream())
+            .map(Provenance.Event::index)
+            .collect(Collectors.toSet());
+    new History(log, null, _ -> {})
+        .feed(
+            Kind.TASK.prefix(),
+            0,
+            (index, envelope) -> {
+              if (wanted.contains(index)) {
+                check.named.put(index, envelope);
+              }
+            });
+    history.steps().forEach(check::compare);
+    require(check.bundles.equals(Set.copyOf(history.bundles())), "the releases", "the proof");
+    return check.listed;
+  }
+
+  private void compare(Provenance.Step step) {
+    RecordedStep logged = new RecordedStep(events(step), step.execution().item());
+    require(
+        logged.execution().equals(step.execution())
+            && (step.execution().item() > 0 || step.id().equals(step.execution().task())),
+        "the execution",
+        step.id());
+    require(
+        step.arguments() == null || isEqual(step.arguments(), logged.arguments()),
+        "the arguments",
+        step.id());
+    bundles.addAll(logged.bundles(releases));
+    List<TaskFile> inputs = logged.inputs(lists);
+    boolean inputsListed = inputs.stream().anyMatch(StoredLists::isList);
+    boolean outputsListed = logged.outputs(lists).stream().anyMatch(StoredLists::isList);
+    // A proof states no inputs of an erased step.
+    boolean omitted = step.execution().erasable() && step.inputs().isEmpty();
+    require(
+        inputsListed
+            || omitted
+            || inputs.stream().map(RecordedStep::named).toList().equals(step.inputs()),
+        "the inputs",
+        step.id());
+    require(
+        outputsListed || Set.copyOf(logged.made(lists)).containsAll(step.outputs()),
+        "the outputs",
+        step.id());
+    listed += inputsListed || outputsListed || step.execution().erasable() ? 1 : 0;
+  }
+
+  private static boolean isEqual(Provenance.Arguments one, Provenance.@Nullable Arguments other) {
+    return other != null
+        && Objects.toString(one.text(), "").equals(Objects.toString(other.text(), ""))
+        && Arrays.equals(one.base64(), other.base64());
+  }
+
+  /** The named events, which must be the task's chain from its submission on. */
+  private SortedMap<Long, Envelope> events(Provenance.Step step) {
+    SortedMap<Long, Envelope> events = new TreeMap<>();
+    Digest previous = Envelope.GENESIS;
+    for (Provenance.Event event : step.events()) {
+      Envelope found = named.get(event.index());
+      if (found == null) {
+        throw new AuditException(
+            Outcome.Reason.NOT_FOUND,
+            "it lacks event %d of %s; use a whole export that is newer than the result"
+                .formatted(event.index(), step.id()));
+      }
+      require(
+          found.digest().hex().equals(event.digest()) && found.previous().equals(previous),
+          "event " + event.index(),
+          step.id());
+      previous = found.digest();
+      events.put(event.index(), found);
+    }
+    require(!events.isEmpty(), "the events", step.id());
+    return events;
+  }
+
+  private static void require(boolean equal, String part, String owner) {
+    if (!equal) {
+      throw new AuditException(
+          Outcome.Reason.CONFLICT, "it differs in %s of %s".formatted(part, owner));
+    }
+  }
+}

@@ -1,0 +1,333 @@
+package io.mycelium.audit.replay;
+
+import static io.mycelium.audit.replay.FileJournal.ADA;
+import static io.mycelium.audit.replay.FileJournal.body;
+import static io.mycelium.audit.replay.FileJournal.file;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.Batch;
+import io.mycelium.actors.job.ItemPage;
+import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Scheduling;
+import io.mycelium.actors.task.body.Work;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
+import io.mycelium.audit.attest.Provenance;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.api.Role;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ResultHistoryTest {
+  private static final Principal ADMIN = new Principal("olga", Role.ADMIN);
+  private static final TaskFile BOOK = file("book", "the book");
+  private static final TaskFile PART = file("part", "a part");
+  private static final TaskFile TOTAL = file("total", "the total");
+
+  private final FileJournal log = new FileJournal();
+
+  ResultHistoryTest(@TempDir Path folder) throws IOException {
+    log.publish(folder);
+  }
+
+  @Test
+  void file_afterAPredecessorAndAnUpload_namesEachStepAndAgreesWithTheLog() {
+    TaskFile clean = file("clean", "the clean book");
+    log.plain("clean", List.of(BOOK), List.of(clean));
+    log.plain("split", List.of(clean), List.of(PART, file("unused", "another part")));
+    after("sum", "split", List.of(PART));
+
+    Provenance history = ofFile(TOTAL);
+
+    assertThat(ids(history)).containsExactly("clean", "split", "sum");
+    assertThat(history.allGaps()).isEmpty();
+    assertThat(history.given()).extracting(Provenance.Given::name).containsOnly("book", "clean");
+    assertThat(history.steps().get(1).outputs()).containsExactly(PART.digest().hex());
+    assertThat(history.bundles().getFirst().publisher())
+        .isEqualTo(FileJournal.PUBLISHER.id().hex());
+    assertThat(check(history)).isZero();
+    assertThat(ids(ask(new AuditQuery.Attest(false, "sum", true, false, ADMIN), false)))
+        .containsExactly("split", "sum");
+  }
+
+  @Test
+  void run_thatReusedSteps_hasThemWithTheirStarter_andAnItemHasNoOther() {
+    pipeline(false);
+    log.submit("r2", ADA, body("run", List.of(BOOK), Scheduling.NONE));
+    log.mark(
+        "r2", "count", List.of("split"), new StepsRecorded.Item("p1", "count-p1-r1", "reused"));
+    log.succeed("r2", "", List.of(file("stdout", "count of p1")));
+
+    Provenance run = ofTask("r2");
+    Provenance item = ofFile(file("stdout", "count of p1"));
+
+    assertThat(ids(run)).containsExactly("split--r1", "count-p1-r1", "r2");
+    assertThat(run.steps().get(1).execution().startedBy()).isEqualTo("r1");
+    assertThat(run.allGaps()).isEmpty();
+    assertThat(check(run)).isZero();
+    assertThat(ids(item)).containsExactly("split--r1", "count-p1-r1");
+    assertThat(Json.write(item)).doesNotContain("p0", "r2", file("p0", "p0").digest().hex());
+  }
+
+  @Test
+  void itemOfABatch_hasOnlyItsOwnArgumentsAndFiles() {
+    Scheduling batched = new Scheduling(0, 0, null, List.of(), 0, List.of(), 3);
+    TaskFile foreign = file("#2/foreign", "foreign input");
+    var _ =
+        log.job(
+            "j",
+            batched,
+            null,
+            Stream.of("a", "b", "c")
+                .map(name -> new ItemPage.Item(name, null, List.of()))
+                .toList());
+    List<Batch.Member> members =
+        List.of(new Batch.Member(1, bytes("own")), new Batch.Member(2, bytes("foreign")));
+    submit(
+        "job.j.1-3",
+        ADA.withCommand("job"),
+        body("count", List.of(file("#1/book", "the book"), foreign), batched),
+        Batch.json(new Batch("", 1, new byte[0], members)),
+        false);
+    List<Batch.Outcome> outcomes =
+        List.of(
+            new Batch.Outcome(1, bytes("5"), null),
+            new Batch.Outcome(2, bytes("foreign result"), null),
+            new Batch.Outcome(3, null, "failed"));
+    log.succeed(
+        "job.j.1-3", new String(Batch.json(outcomes), UTF_8), List.of(file("#2/foreign", "x")));
+
+    for (Provenance history : List.of(ofTask("job.j.1"), ofFile(file("stdout", "5")))) {
+      assertThat(history.subjects()).containsExactly(RecordedStep.named(file("stdout", "5")));
+      assertThat(Json.write(history))
+          .contains("\"own\"", BOOK.digest().hex())
+          .doesNotContain("foreign", foreign.digest().hex());
+      assertThat(history.allGaps()).isEmpty();
+      assertThat(check(history)).isZero();
+    }
+    assertThatThrownBy(() -> ofTask("job.j.3")).hasMessageContaining("has not succeeded");
+  }
+
+  @Test
+  void arguments_areLeftOutOnRequest_andBinaryOnesAreKept() {
+    byte[] binary = {(byte) 0xff, 0};
+    submit("sum", ADA, body("sum", List.of(), Scheduling.NONE), binary, false);
+    log.succeed("sum", "", List.of(TOTAL));
+
+    assertThat(Json.write(ofTask("sum"))).contains("/wA=");
+    assertThat(check(ofTask("sum"))).isZero();
+    assertThat(Json.write(ask(new AuditQuery.Attest(false, "sum", false, true, ADMIN), false)))
+        .doesNotContain("arguments");
+  }
+
+  @Test
+  void erasableStep_showsNoContent_andIsAGapOnceErased() {
+    log.plain("first", List.of(), List.of(BOOK));
+    submit("private", ADA, body("copy", List.of(BOOK), Scheduling.NONE), bytes("cipher"), true);
+    log.succeed("private", "cipher", List.of(PART));
+    after("sum", "private", List.of(PART));
+
+    assertThat(ofFile(TOTAL).allGaps()).isEmpty();
+    assertThat(Json.write(ofTask("private")))
+        .doesNotContain("cipher", file("x", "cipher").digest().hex());
+    log.erase("private");
+
+    Provenance history = ofFile(TOTAL);
+    assertThat(history.allGaps()).containsExactly("private was erased");
+    assertThat(Json.write(history)).doesNotContain(BOOK.digest().hex());
+    assertThat(check(history)).isOne();
+  }
+
+  @Test
+  void expiredList_isAGap_andAddsNoOtherItem() {
+    pipeline(true);
+    AuditQuery.Attest query = new AuditQuery.Attest(true, TOTAL.digest().hex(), true, true, ADMIN);
+
+    Provenance whole = ask(query, false);
+    Provenance expired = ask(query, true);
+
+    assertThat(ids(whole)).containsExactly("split--r1", "count-p1-r1", "sum--r1");
+    assertThat(whole.allGaps()).isEmpty();
+    assertThat(check(whole)).isEqualTo(2);
+    assertThat(ids(expired)).containsExactly("sum--r1");
+    assertThat(expired.allGaps()).anyMatch(gap -> gap.contains("expired"));
+  }
+
+  @Test
+  void expiredList_ofOtherWork_isNoGap() {
+    log.plain("other", List.of(), log.listed(List.of(PART)));
+    log.plain("sum", List.of(BOOK), List.of(TOTAL));
+
+    assertThat(ask(new AuditQuery.Attest(false, "sum", true, true, ADMIN), true).allGaps())
+        .isEmpty();
+  }
+
+  @Test
+  void predecessor_thatIsMissingOrAnotherTaskOfItsId_isAGap() {
+    after("sum", "split", List.of(PART));
+    assertThat(ofFile(TOTAL).allGaps()).contains("the log lacks the events of split");
+
+    log.plain("split", List.of(), List.of(PART));
+    assertThat(ofFile(TOTAL).allGaps()).contains("the input 'part' of sum has no known origin");
+  }
+
+  @Test
+  void inputOfAStep_thatNeitherAStepNorTheRunHad_isAGap() {
+    pipeline(false);
+    log.step("r1", "check", List.of("count"), "", List.of(PART));
+    log.succeed("check--r1", "fine", List.of());
+
+    assertThat(ofTask("check--r1").allGaps())
+        .containsExactly("the input 'part' of check--r1 has no known origin");
+  }
+
+  @Test
+  void limitedToken_readsOnlyItsComponentsAndRuns() {
+    pipeline(false);
+    Work work = body("foreign", List.of(), Scheduling.NONE).work();
+    log.submit(
+        "foreign",
+        ADA,
+        new NetworkTask.RunComponent(new ComponentId("shop"), VersionRange.ANY, work));
+    log.start("foreign", new ComponentId("shop"));
+    log.task("foreign", ADA, new TaskEvent.Succeeded(1, bytes("a part")));
+    after("joined", "foreign", List.of(PART));
+    log.plain("uploaded", List.of(PART), List.of());
+
+    assertThat(limited("ada", "books", "r1").allGaps()).isEmpty();
+    assertThat(limited("bob", "books", "sum--r1").steps()).allMatch(step -> step.name().isEmpty());
+    assertThat(ids(limited("bob", "books", "uploaded"))).containsExactly("uploaded");
+    assertThatThrownBy(() -> limited("bob", "books", "r1")).hasMessageContaining("no task 'r1'");
+    assertThatThrownBy(() -> limited("ada", "shop", "joined")).hasMessageContaining("no task");
+    assertThatThrownBy(() -> limited("ada", "books", "joined"))
+        .hasMessageContaining("this history has other work")
+        .hasMessageNotContaining("shop");
+    Principal shop = new Principal("ada", Role.VIEWER, List.of("shop"), "");
+    assertThatThrownBy(
+            () -> ask(new AuditQuery.Attest(true, TOTAL.digest().hex(), true, true, shop), false))
+        .hasMessageContaining("no successful task that this token may read");
+  }
+
+  @Test
+  void anythingButAResult_isRefusedWithTheCause() {
+    log.submit("failed", ADA, body("sum", List.of(BOOK), Scheduling.NONE));
+    log.start("failed", FileJournal.BOOKS);
+    log.task("failed", ADA, new TaskEvent.Failed(1, "no", new AttemptFiles(List.of(TOTAL), null)));
+    submit("private", ADA, body("copy", List.of(), Scheduling.NONE), bytes("cipher"), true);
+    log.succeed("private", "cipher", List.of());
+
+    for (TaskFile file : List.of(BOOK, TOTAL, PART)) {
+      assertThatThrownBy(() -> ofFile(file)).hasMessageContaining("no successful task is known");
+    }
+    assertThatThrownBy(() -> ofFile(file("empty", ""))).hasMessageContaining("the file is empty");
+    assertThatThrownBy(() -> ofTask("failed")).hasMessageContaining("has not succeeded");
+    assertThatThrownBy(() -> ofTask("fail")).hasMessageContaining("give a whole id");
+    assertThatThrownBy(() -> ofTask("private")).hasMessageContaining("has no output file");
+  }
+
+  @Test
+  void check_ofAFalseHistory_namesTheDifference() {
+    submit("sum", ADA, body("sum", List.of(BOOK), Scheduling.NONE), bytes("exact"), false);
+    log.succeed("sum", "", List.of(TOTAL));
+    Provenance history = ofFile(TOTAL);
+    Provenance.Event last = history.steps().getFirst().events().getLast();
+    String other = PART.digest().hex();
+
+    Map.of(
+            List.of("exact", "rounded"), "the arguments of sum",
+            List.of("\"ada\"", "\"bob\""), "the execution of sum",
+            List.of(BOOK.digest().hex(), other), "the inputs of sum",
+            List.of(TOTAL.digest().hex(), other), "the outputs of sum",
+            List.of(FileJournal.PUBLISHER.id().hex(), other), "the releases",
+            List.of(last.digest(), other), "differs in event " + last.index(),
+            List.of("\"index\":" + last.index(), "\"index\":99"), "lacks event 99")
+        .forEach(
+            (edit, cause) -> {
+              JsonNode edited =
+                  Json.literal(Json.write(history).replace(edit.getFirst(), edit.getLast()));
+              assertThatThrownBy(() -> check(Records.read(edited, Provenance.class)))
+                  .hasMessageContaining(cause);
+            });
+  }
+
+  /** The run r1: split, a count for each of two parts, and a sum of the second count. */
+  private void pipeline(boolean listed) {
+    List<TaskFile> parts = List.of(file("p0", "p0"), file("p1", "p1"));
+    List<TaskFile> counts = List.of(file("p1/stdout", "count of p1"));
+    log.submit("r1", ADA, body("run", List.of(BOOK), Scheduling.NONE));
+    log.step("r1", "split", List.of(), "", List.of(BOOK));
+    log.succeed("split--r1", "", listed ? log.listed(parts) : parts);
+    for (TaskFile part : parts) {
+      log.step("r1", "count", List.of("split"), part.name(), List.of(part));
+      log.succeed("count-" + part.name() + "-r1", "count of " + part.name(), List.of());
+    }
+    log.step("r1", "sum", List.of("count"), "", listed ? log.listed(counts) : counts);
+    log.succeed("sum--r1", "", List.of(TOTAL));
+    log.succeed("r1", "", List.of(TOTAL));
+  }
+
+  private void after(String id, String predecessor, List<TaskFile> files) {
+    TaskId awaited = new TaskId(predecessor);
+    log.submit(
+        id, ADA, body(id, List.of(), new Scheduling(0, 0, null, List.of(awaited), 0, List.of())));
+    log.task(id, ADA, new TaskEvent.PredecessorSucceeded(awaited, files));
+    log.succeed(id, "", List.of(TOTAL));
+  }
+
+  private void submit(String id, Cause cause, NetworkTask body, byte[] input, boolean erasable) {
+    var task =
+        new NetworkTask.RunComponent(
+            FileJournal.BOOKS, VersionRange.ANY, body.work().withInput(input));
+    log.task(
+        id,
+        cause,
+        new TaskEvent.Submitted(
+            new TaskId(id), task, Envelope.GENESIS, cause, erasable ? new byte[1] : null));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  private Provenance ofFile(TaskFile file) {
+    return ask(new AuditQuery.Attest(true, file.digest().hex(), true, true, ADMIN), false);
+  }
+
+  private Provenance ofTask(String id) {
+    return ask(new AuditQuery.Attest(false, id, true, true, ADMIN), false);
+  }
+
+  private Provenance limited(String token, String component, String task) {
+    Principal asker = new Principal(token, Role.VIEWER, List.of(component), "");
+    return ask(new AuditQuery.Attest(false, task, true, true, asker), false);
+  }
+
+  private Provenance ask(AuditQuery.Attest query, boolean listsExpired) {
+    return log.ask(query, listsExpired, JournalAudit.Unsigned.class).history();
+  }
+
+  private int check(Provenance history) {
+    return ProvenanceCheck.against(history, log, FileJournal.ROOT.publicKeys());
+  }
+
+  private static List<String> ids(Provenance history) {
+    return history.steps().stream().map(Provenance.Step::id).toList();
+  }
+}

@@ -1,0 +1,105 @@
+package io.mycelium.cli.audit;
+
+import io.mycelium.audit.attest.Attestation;
+import io.mycelium.audit.attest.Provenance;
+import io.mycelium.audit.proof.ExportReader;
+import io.mycelium.audit.replay.ProvenanceCheck;
+import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.operator.RefusedException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code audit verify} that compare a proof with files and with an export. */
+final class SubjectOptions {
+  @Option(
+      names = "--subject",
+      paramLabel = "FILE",
+      description = "Demands that the proof is about this file; can be repeated.")
+  private List<Path> subjects = new ArrayList<>();
+
+  @Option(
+      names = "--log",
+      paramLabel = "EXPORT",
+      description = "Demands that the proof's steps agree with this export of the event log.")
+  private @Nullable Path log;
+
+  boolean isGiven() {
+    return !subjects.isEmpty() || log != null;
+  }
+
+  /** Verifies a proof and prints its history; returns the exit code. */
+  int verify(Path file, ProofOptions options, OutputCommand command) {
+    if (log == null && !options.witnessed().isEmpty()) {
+      throw command.usage("--witness applies to an export; name one with --log");
+    }
+    Attestation proof = options.attestation(file, command);
+    subjects.forEach(subject -> requireSubject(file, proof, subject, command));
+    ProofReport report = new ProofReport(proof);
+    List<String> unproved = new ArrayList<>(report.unproved());
+    if (subjects.isEmpty()) {
+      unproved.add("that your file is this result; name it with --subject");
+    }
+    List<String> closing = new ArrayList<>();
+    if (log != null) {
+      int listed = compare(file, proof, log, options, command);
+      closing.add("The steps and releases agree with " + log + ".");
+      if (listed > 0) {
+        unproved.add(
+            "that the log has all files of %d of the steps, which use stored lists or are erasable"
+                .formatted(listed));
+      }
+    }
+    unproved.forEach(limit -> closing.add("Not proved: " + limit + "."));
+    String names = subjects.stream().map(Path::toString).collect(Collectors.joining(", "));
+    String verdict = proof.history().allGaps().isEmpty() ? "verified: " : "";
+    return report.print(
+        command,
+        verdict + file + (names.isEmpty() ? " is signed by the fleet" : " is about " + names),
+        closing);
+  }
+
+  private static void requireSubject(
+      Path file, Attestation proof, Path subject, OutputCommand command) {
+    String digest = AuditWhyCommand.digestOf(subject, command);
+    List<Provenance.File> stated = proof.history().subjects();
+    if (stated.stream().noneMatch(each -> each.digest().equals(digest))) {
+      throw new RefusedException(
+          "%s is NOT VERIFIED: its SHA-256 is %s, and %s is about %s; it is another file, or it was changed"
+              .formatted(
+                  subject,
+                  digest,
+                  file,
+                  stated.size() == 1 ? stated.getFirst().digest() : stated.size() + " others"));
+    }
+  }
+
+  private static int compare(
+      Path file, Attestation proof, Path export, ProofOptions options, OutputCommand command) {
+    var verdict =
+        command.withProgress(
+            "",
+            status ->
+                options.verify(
+                    export, options.witnessed(), read -> status.accept(read + " events verified")));
+    try (ExportReader reader = ExportReader.open(export)) {
+      if (verdict.fault() != null) {
+        throw new RefusedException("%s is NOT INTACT: %s".formatted(export, verdict.fault()));
+      }
+
+      return command.withProgress(
+          "",
+          status -> {
+            status.accept("comparing the steps");
+            return ProvenanceCheck.against(proof.history(), reader, verdict.trust().root());
+          });
+    } catch (AuditException e) {
+      throw new RefusedException(
+          "%s is NOT VERIFIED by %s: %s".formatted(file, export, e.getMessage()), e);
+    }
+  }
+}
