@@ -15,9 +15,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +98,8 @@ public final class ProvenanceCheck {
   }
 
   /** The named events, which must be the task's chain from its submission on. */
-  private SortedMap<Long, Envelope> events(Provenance.Step step) {
-    SortedMap<Long, Envelope> events = new TreeMap<>();
+  private NavigableMap<Long, Envelope> events(Provenance.Step step) {
+    NavigableMap<Long, Envelope> events = new TreeMap<>();
     Digest previous = Envelope.GENESIS;
     for (Provenance.Event event : step.events()) {
       Envelope found = named.get(event.index());

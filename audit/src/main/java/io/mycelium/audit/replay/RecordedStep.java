@@ -18,19 +18,19 @@ import io.mycelium.distribution.release.ReleaseLog;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A task, or one item of a batch, as its events show it to a {@link Provenance}. */
 final class RecordedStep {
-  private final SortedMap<Long, Envelope> events;
+  private final NavigableMap<Long, Envelope> events;
   private final StoredTask task;
   private final int item;
 
   /** {@code events} are by index, and begin with the submission. */
-  RecordedStep(SortedMap<Long, Envelope> events, int item) {
+  RecordedStep(NavigableMap<Long, Envelope> events, int item) {
     this.events = events;
     this.task = StoredTask.of(List.copyOf(events.values())).orElseThrow();
     this.item = item;

@@ -24,8 +24,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -161,7 +161,7 @@ final class ResultHistory implements Lineage.Observer {
         !id.equals(asked) && TaskOrigin.claimedBy(new TaskId(asked)) instanceof TaskOrigin.Item own
             ? own.first() + 1
             : 0;
-    SortedMap<Long, Envelope> events = events(task);
+    NavigableMap<Long, Envelope> events = events(task);
     RecordedStep step = new RecordedStep(events, item);
     if (!step.execution().succeeded()) {
       throw new AuditException(
@@ -185,10 +185,10 @@ final class ResultHistory implements Lineage.Observer {
     return subjects;
   }
 
-  private SortedMap<Long, Envelope> events(TracedTask task) {
-    SortedMap<Long, Envelope> events = new TreeMap<>();
+  private NavigableMap<Long, Envelope> events(TracedTask task) {
+    NavigableMap<Long, Envelope> events = new TreeMap<>();
     history.chain(Kind.TASK.prefix() + task.id, END, events::put);
-    return events.headMap(task.ended + 1);
+    return events.headMap(task.ended, true);
   }
 
   private List<Provenance.File> need(List<TaskFile> files) {
@@ -234,6 +234,12 @@ final class ResultHistory implements Lineage.Observer {
     if (!execution.succeeded()) {
       gap(id + " has not succeeded");
     }
+    String starter = execution.startedBy();
+    boolean unrecorded =
+        !starter.isEmpty() && !runs.isRun(starter) && runs.jobOf(task.cause).isEmpty();
+    if (unrecorded) {
+      gap("the log lacks the record of run " + starter);
+    }
     addBundles(step);
     boolean ofOwnRun = runs.runOf(task.cause).map(lineage::task).map(this::mayRead).orElse(true);
     add(
@@ -245,7 +251,7 @@ final class ResultHistory implements Lineage.Observer {
             need(inputs),
             step.made(lists),
             step.events()));
-    return !erased;
+    return !erased && !unrecorded;
   }
 
   private void addBundles(RecordedStep step) {

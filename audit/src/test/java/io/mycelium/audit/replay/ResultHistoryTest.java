@@ -199,6 +199,17 @@ final class ResultHistoryTest {
   }
 
   @Test
+  void step_whoseRunIsMissing_isAGap() {
+    log.submit(
+        "sum",
+        new Cause("ada", "step", null, "lost 0123"),
+        body("sum", List.of(PART), Scheduling.NONE));
+    log.succeed("sum", "", List.of(TOTAL));
+
+    assertThat(ofFile(TOTAL).allGaps()).contains("the log lacks the record of run lost");
+  }
+
+  @Test
   void limitedToken_readsOnlyItsComponentsAndRuns() {
     pipeline(false);
     Work work = body("foreign", List.of(), Scheduling.NONE).work();

@@ -12,10 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Shows the history in a proof. Its text is the signer's, so each line is escaped. */
 record ProofReport(Attestation proof) {
@@ -116,10 +116,13 @@ record ProofReport(Attestation proof) {
 
   private void addSources(List<String> lines) {
     Provenance history = proof.history();
-    Set<String> made =
-        history.steps().stream()
-            .flatMap(step -> step.outputs().stream())
-            .collect(Collectors.toSet());
+    // A step may pass a given file on, so only a file that it has not read counts as made.
+    Set<String> read = new HashSet<>();
+    Set<String> made = new HashSet<>();
+    for (Provenance.Step step : history.steps()) {
+      step.inputs().forEach(file -> read.add(file.digest()));
+      step.outputs().stream().filter(digest -> !read.contains(digest)).forEach(made::add);
+    }
     lines.addAll(List.of("", history.given().isEmpty() ? "No file was given." : "Given files:"));
     for (Provenance.Given file : history.given()) {
       String link = made.contains(file.digest()) ? "; only the digest links it to a step" : "";

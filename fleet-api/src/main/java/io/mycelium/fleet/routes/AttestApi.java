@@ -36,6 +36,6 @@ public final class AttestApi {
                 boolean.class,
                 "Whether an uploaded file is a first input, even if a task made equal content"),
             new Detail.Stream("The events progress, then result or error"))
-        .fails(ApiError.INVALID, ApiError.CONFLICT);
+        .fails(ApiError.INVALID);
   }
 }

@@ -11,7 +11,9 @@ import io.mycelium.testbed.FleetPlan;
 import io.mycelium.testbed.TestJson;
 import io.mycelium.testbed.Verbs;
 import io.mycelium.testbed.Waiting;
+import io.mycelium.testbed.support.InProcessCommands;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +47,8 @@ final class AttestEndToEnd {
       """;
   private static final String TOTAL = "WORK/total/stdout";
 
-  private final Fleet fleet = FleetPlan.aFleet().withNodes(1).start();
+  private final Fleet fleet =
+      FleetPlan.aFleet().withNodes(1).withSetting("mycelium.instance.idle-grace", "3s").start();
   private String root = "";
 
   @AfterEach
@@ -58,7 +61,7 @@ final class AttestEndToEnd {
     write("books/component.yaml", BOOKS);
     done("publish WORK/books");
     done("release install-bundled pipelines");
-    root = " --root " + TestJson.parse(done("audit verify -o json")).path("root").asText();
+    root = " --root " + done("audit verify").replaceFirst("(?s).*\\nroot: (\\w+).*", "$1");
     assertAll(
         this::pipelineWithReuse,
         this::itemOfABatch,
@@ -80,7 +83,10 @@ final class AttestEndToEnd {
         .contains("verified", "(step 'split')", "(step 'count')", "in first", "in second")
         .contains("on node-1", "second-printing", "book, by operator", "published with key")
         .contains("Not proved");
-    write("key.pem", done("audit proof-key WORK/total.proof" + root));
+    try (PrintWriter key = new PrintWriter(file("key.pem").toFile(), UTF_8)) {
+      String[] command = words("audit proof-key WORK/total.proof" + root);
+      assertThat(new InProcessCommands().run(key, key, command)).isZero();
+    }
     assertThat(cosign(0, "total.proof", "total/stdout")).contains("Verified OK");
     assertThat(cosign(1, "total.proof", "earlier/stdout")).contains("no matching subject");
 
@@ -142,11 +148,15 @@ final class AttestEndToEnd {
     }
     done("config unset journal.retention");
     done("keys generate WORK/next");
-    done("keys rotate WORK/next.pub --draft WORK/rotation");
-    done("keys sign WORK/rotation --key " + fleet.directory().resolve("root.key"));
-    done("keys sign WORK/rotation --key WORK/next.key");
-    done("keys submit WORK/rotation");
-    done("keys replace authority --key WORK/next.key");
+    done("keys rotate WORK/next.pub --draft WORK/rotation --data DATA");
+    done("keys sign WORK/rotation --yes --key DATA/root.key");
+    done("keys sign WORK/rotation --yes --key WORK/next.key");
+    done("keys submit WORK/rotation --data DATA");
+    Waiting.awaitTrue(
+        "the new root",
+        Waiting.LIMIT,
+        () -> Files.exists(fleet.directory().resolve("authority/root.json")));
+    done("keys replace authority --key WORK/next.key --data DATA");
 
     done("audit attest " + TOTAL + " --out WORK/sealed.proof");
     assertThat(TestJson.parse(statement("sealed.proof")).findPath("mycelium_history"))
@@ -167,11 +177,9 @@ final class AttestEndToEnd {
   private String cosign(int code, String proof, String subject)
       throws IOException, InterruptedException {
     String command =
-        "unshare --map-root-user --net cosign verify-blob-attestation --key WORK/key.pem --signature WORK/%s --type slsaprovenance1 --insecure-ignore-tlog WORK/%s";
-    Process process =
-        new ProcessBuilder(words(command.formatted(proof, subject)))
-            .redirectErrorStream(true)
-            .start();
+        "unshare --map-root-user --net cosign verify-blob-attestation --key WORK/key.pem --signature WORK/%s --type slsaprovenance1 --insecure-ignore-tlog WORK/%s"
+            .formatted(proof, subject);
+    Process process = new ProcessBuilder(words(command)).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isEqualTo(code);
     return output;
@@ -208,6 +216,7 @@ final class AttestEndToEnd {
   private String[] words(String command) {
     return Stream.of(command.split(" "))
         .map(word -> word.replace("WORK", fleet.work().toString()))
+        .map(word -> word.replace("DATA", fleet.directory().toString()))
         .toArray(String[]::new);
   }
 }
