@@ -34,7 +34,7 @@ public record Provenance(
   /** A file under the name that its step saw. */
   public record File(String name, String digest) implements ApiRecord {}
 
-  /** A file and the principal that submitted it. */
+  /** A file and its submitter, in words. */
   public record Given(String name, String digest, String by) implements ApiRecord {}
 
   /** An event, by its index in the feed and the digest of its envelope. */

@@ -81,7 +81,7 @@ final class AttestEndToEnd {
     assertThat(Files.size(file("total.proof"))).isLessThan(50_000);
     assertThat(done("audit verify WORK/total.proof --subject " + TOTAL + root))
         .contains("verified", "(step 'split')", "(step 'count')", "in first", "in second")
-        .contains("on node-1", "second-printing", "book, by operator", "published with key")
+        .contains("on node-1", "second-printing", "book, by 'operator'", "published with key")
         .contains("Not proved");
     try (PrintWriter key = new PrintWriter(file("key.pem").toFile(), UTF_8)) {
       String[] command = words("audit proof-key WORK/total.proof" + root);
