@@ -60,7 +60,7 @@ final class AttestEndToEnd {
   void results_areProvedToOutsiders_throughErasureSealingAndNewKeys() throws Exception {
     write("books/component.yaml", BOOKS);
     done("publish WORK/books");
-    done("release install-bundled pipelines");
+    done("release install-bundled pipelines --home " + fleet.projectHome());
     root = " --root " + done("audit verify").replaceFirst("(?s).*\\nroot: (\\w+).*", "$1");
     assertAll(
         this::pipelineWithReuse,
