@@ -14,6 +14,7 @@ import io.mycelium.benchmarks.infrastructure.NetworkBench;
 import io.mycelium.benchmarks.infrastructure.StorageBench;
 import io.mycelium.benchmarks.infrastructure.VmBench;
 import io.mycelium.benchmarks.journal.AgedBench;
+import io.mycelium.benchmarks.journal.AttestBench;
 import io.mycelium.benchmarks.journal.DashboardBench;
 import io.mycelium.benchmarks.journal.LogBench;
 import io.mycelium.benchmarks.journal.TaskListBench;
@@ -68,6 +69,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new SourceBench())
         .addSubcommand(new ReleaseLogBench())
         .addSubcommand(new AgedBench())
+        .addSubcommand(new AttestBench(program))
         .addSubcommand(new TaskListBench(program))
         .addSubcommand(new DashboardBench(program))
         .addSubcommand(new TaskBench(program))
