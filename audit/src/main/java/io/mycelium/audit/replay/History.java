@@ -245,6 +245,15 @@ final class History {
 
   /** The same up to another index. */
   void feed(String prefix, long index, long end, Consumer<Envelope> visitor) {
+    feed(prefix, index, end, (_, envelope) -> visitor.accept(envelope));
+  }
+
+  /** The same to the end of the log, each with its index. */
+  void feed(String prefix, long index, BiConsumer<Long, Envelope> visitor) {
+    feed(prefix, index, Long.MAX_VALUE, visitor);
+  }
+
+  private void feed(String prefix, long index, long end, BiConsumer<Long, Envelope> visitor) {
     long after = index;
     List<StoredRow> page;
     do {
@@ -253,7 +262,7 @@ final class History {
         if (row.ordering() > end) {
           return;
         }
-        visitor.accept(row.envelope());
+        visitor.accept(row.ordering(), row.envelope());
         after = row.ordering();
       }
     } while (page.size() == PAGE);
