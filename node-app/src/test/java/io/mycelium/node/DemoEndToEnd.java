@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The demo as a newcomer runs it: the main job, on a fleet of three processes of its own. */
 @Tag("slow")
 final class DemoEndToEnd {
-  private static final int STEPS = 21;
+  private static final int STEPS = 23;
 
   @TempDir private Path temp;
 
@@ -39,9 +39,13 @@ final class DemoEndToEnd {
         .contains("All steps of the demo passed.")
         .containsSubsequence("4 ran, 0 reused", "0 ran, 4 reused")
         .containsPattern("node-\\d preloaded network-services@")
-        .containsPattern("bytes per source: \\{source=\\d{8,},")
-        .containsPattern("bytes per source: \\{peer:\\w+=\\d{8,}, source=0,")
-        .containsPattern("bytes per source: \\{peer:\\w+=\\d{7,}, peer:\\w+=\\d{7,}, source=0,");
+        .containsPattern("\\d{8,} bytes came from the source, and 0 from 0 peers")
+        .containsPattern(" 0 bytes came from the source, and \\d{8,} from 1 peer")
+        .containsPattern(" 0 bytes came from the source, and \\d{8,} from 2 peers")
+        .containsPattern("went on with the number \\d+|has no sandbox")
+        .contains("Next, run a script of your own")
+        .doesNotContain("{\"")
+        .doesNotContainPattern("[0-9a-f]{64}");
     JsonNode report = Json.MAPPER.readTree(json.toFile());
     List<String> keys = new ArrayList<>();
     report.fieldNames().forEachRemaining(keys::add);

@@ -19,6 +19,16 @@ import picocli.CommandLine.Option;
     name = "demo",
     description = "Runs and measures an end-to-end demonstration on a temporary fleet.")
 public final class DemoCommand extends BaseCommand {
+  private static final String NEXT =
+      """
+
+      Next, run a script of your own on a fleet that stays:
+        mycelium up --nodes 1 --detach
+        mycelium init hello
+        mycelium publish hello
+        mycelium run hello main name=Ada
+      docs/operating/first-steps.md goes on to a job, a schedule, a service and a second machine.\
+      """;
 
   private final Supplier<CommandLine> program;
 
@@ -90,6 +100,9 @@ public final class DemoCommand extends BaseCommand {
       }
     }
     report.print(out());
+    if (report.ok()) {
+      print(NEXT);
+    }
     if (json != null) {
       report.write(json);
     }

@@ -42,6 +42,7 @@ final class MainJob {
   private final Waking waking;
   private final Attacks attacks;
   private final Surviving surviving;
+  private final Counting counting;
   private boolean failed;
 
   MainJob(Shell shell, Places places, Report report, PrintWriter out) {
@@ -54,39 +55,112 @@ final class MainJob {
     this.waking = new Waking(shell, places);
     this.attacks = new Attacks(shell, places);
     this.surviving = new Surviving(shell, places);
+    this.counting = new Counting(shell, places);
   }
 
   void run() {
-    step("three nodes form a fleet", publishing::found);
-    step("two components are signed", publishing::sign);
-    step("they are published", publishing::publish);
-    step("first node: from the source", () -> using.index("node-1", Using.Origin.SOURCE));
-    step("second node: from the first", () -> using.index("node-2", Using.Origin.ONE_PEER));
-    step("third node: from both peers", () -> using.index("node-3", Using.Origin.TWO_PEERS));
-    step("second use: a memory hit", using::searchTwice);
+    step(
+        "three nodes form a fleet",
+        "Each node is a JVM on this machine, and starts without any component.",
+        publishing::found);
+    step(
+        "two components are signed",
+        "A component is code that nodes load on demand. Its publisher signs it first.",
+        publishing::sign);
+    step(
+        "they are published",
+        "The fleet's root key allows that publisher these names. No node fetches anything yet.",
+        publishing::publish);
+    step(
+        "first node: from the source",
+        "A task needs text-search, so its node fetches, verifies and loads it.",
+        () -> using.index("node-1", Using.Origin.SOURCE));
+    step(
+        "second node: from the first",
+        "The next node has heard of that copy, and leaves the source alone.",
+        () -> using.index("node-2", Using.Origin.ONE_PEER));
+    step(
+        "third node: from both peers",
+        "With two copies in the fleet, each peer sends a part.",
+        () -> using.index("node-3", Using.Origin.TWO_PEERS));
+    step(
+        "second use: a memory hit",
+        "A loaded component serves further tasks at once.",
+        using::searchTwice);
     // The next three steps run while text-search has to stay idle for its unload.
-    step("a script is published, and run on an uploaded file", using::script);
-    step("a pipeline runs twice, and reuses its results", reusing::pipelineTwice);
-    step("its result is attested, and the proof is verified", reusing::attested);
-    step("an idle component is unloaded", using::unloads);
-    step("configuration reaches all nodes", using::configures);
-    step("a service wakes from zero replicas", waking::fromZero);
-    step("a flipped bit is refused", attacks::flippedBit);
-    step("an unknown signer is refused", attacks::stranger);
-    step("a corrupt peer is identified", attacks::lyingPeer);
-    step("kill -9: the task moves to another node", surviving::killedNode);
-    step("the node comes back", surviving::nodeReturns);
-    step("a node is demoted and promoted", surviving::promotion);
-    step("retention removes the files", surviving::retention);
-    step("the event log of one instance", surviving::story);
+    step(
+        "a script is published, and run on an uploaded file",
+        "Your own work needs only a folder with a component.yaml.",
+        using::script);
+    step(
+        "a pipeline runs twice, and reuses its results",
+        "The second run finds that code and inputs are unchanged, and runs nothing.",
+        reusing::pipelineTwice);
+    step(
+        "its result is attested, and the proof is verified",
+        "A small signed file shows an outsider how the result was made.",
+        reusing::attested);
+    step(
+        "an idle component is unloaded",
+        "The node gets its memory back once no task uses text-search.",
+        using::unloads);
+    step(
+        "configuration reaches all nodes",
+        "A value that is set through one node is in force on the others.",
+        using::configures);
+    step(
+        "a service wakes from zero replicas",
+        "The first request starts a replica, which stops again when it is idle.",
+        waking::fromZero);
+    step(
+        "a program starts on each node",
+        "Each counts the seconds. One of the nodes will soon be killed.",
+        counting::start);
+    step(
+        "a flipped bit is refused",
+        "A bundle that has changed since it was signed can't be published.",
+        attacks::flippedBit);
+    step(
+        "an unknown signer is refused",
+        "A valid signature is not enough: the root key must have allowed the signer.",
+        attacks::stranger);
+    step(
+        "a corrupt peer is identified",
+        "A node notices a damaged download, names its sender, and fetches it elsewhere.",
+        attacks::lyingPeer);
+    step(
+        "kill -9: the task moves to another node",
+        "A task in Java dies with its node, and the fleet starts it again elsewhere.",
+        surviving::killedNode);
+    step(
+        "the node comes back",
+        "The warden, which supervises this machine's nodes, starts it again.",
+        surviving::nodeReturns);
+    step(
+        "its program goes on",
+        "A program in the sandbox is paused while its node is away, and loses no work.",
+        () -> counting.goesOn(surviving.killed()));
+    step(
+        "a node is demoted and promoted",
+        "Sclerotia are the nodes that coordinate the fleet. Another node can take that role.",
+        surviving::promotion);
+    step(
+        "retention removes the files",
+        "Nodes delete a component from their disks when it has not been used for a while.",
+        surviving::retention);
+    step(
+        "the event log of one instance",
+        "The fleet has recorded each decision. These are about text-search on node-3.",
+        surviving::story);
   }
 
-  private void step(String name, Action action) {
+  private void step(String name, String meaning, Action action) {
     if (failed) {
       return;
     }
     out.println();
     out.println(name);
+    out.println("  " + meaning);
     out.flush();
     long begun = System.nanoTime();
     Map<String, Object> figures = new LinkedHashMap<>();

@@ -1,6 +1,7 @@
 package io.mycelium.cli.demo;
 
 import io.mycelium.cli.output.JsonFile;
+import io.mycelium.cli.output.Table;
 import io.mycelium.fleet.api.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ final class Report {
   private static List<String> lines(Map<String, Object> figures) {
     List<String> parts =
         figures.entrySet().stream()
-            .map(figure -> figure.getKey() + "=" + figure.getValue())
+            .map(figure -> Table.shortened(figure.getKey() + "=" + figure.getValue()))
             .collect(Collectors.toList());
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.ListedNode;
+import io.mycelium.cli.output.Table;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.routes.AuditApi.EventFacts.Sealed;
@@ -43,7 +44,7 @@ final class Shell {
   }
 
   private Verbs.Ended shown(String... verb) {
-    out.println("  $ mycelium " + String.join(" ", verb));
+    out.println("  $ mycelium " + Table.shortened(String.join(" ", verb)));
     out.flush();
     Verbs.Ended ended =
         verbs.execute(Stream.of(verb).map(word -> substitutes.getOrDefault(word, word)).toList());
@@ -71,8 +72,13 @@ final class Shell {
 
   /** Shows a line below the verb. */
   void say(String line) {
-    out.println("    " + line);
+    out.println("    " + Table.shortened(line));
     out.flush();
+  }
+
+  /** The output of a verb that must succeed; not shown. */
+  String output(String... verb) {
+    return checked(verbs.execute(List.of(verb)));
   }
 
   /** The answer of a verb that prints JSON; not shown. */
@@ -105,9 +111,7 @@ final class Shell {
 
   /** The same as the verb prints them. */
   List<String> eventLines(String idPrefix) {
-    return checked(verbs.execute(List.of("events", "--id", idPrefix, "-o", "json")))
-        .lines()
-        .toList();
+    return output("events", "--id", idPrefix, "-o", "json").lines().toList();
   }
 
   static JsonNode parse(String text) {

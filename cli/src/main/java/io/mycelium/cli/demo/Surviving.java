@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,9 @@ final class Surviving {
     this.places = places;
   }
 
-  Map<String, Object> killedNode() {
+  Map<String, Object> killedNode() throws IOException {
+    Path input = places.work().resolve("watch.json");
+    Files.writeString(input, Json.write(Map.of("intervalMs", SAMPLE_EVERY_MS, "samples", SAMPLES)));
     shell.run(
         "task",
         "submit",
@@ -48,7 +51,7 @@ final class Surviving {
         "--operation",
         "monitor.watch",
         "--input",
-        Json.write(Map.of("intervalMs", SAMPLE_EVERY_MS, "samples", SAMPLES)));
+        "@" + input);
     String victim =
         shell.await(
             "the first samples of the task",
@@ -82,6 +85,11 @@ final class Surviving {
     figures.put("attempt", attempt);
     figures.put("succeeded-on", shell.node(elsewhere).label());
     return figures;
+  }
+
+  /** The name of the node that was killed. */
+  String killed() {
+    return killed;
   }
 
   private TaskStatusFacts.Summary task() {
@@ -170,14 +178,9 @@ final class Surviving {
     String node = shell.node("node-3").id();
     List<Sealed> events = shell.events("Component|" + node + "/text-search");
     for (Sealed event : events) {
-      shell.say(
-          "%s  %-32s %s".formatted(event.at(), event.type(), shortened(Json.write(event.event()))));
+      shell.say(event.at().truncatedTo(ChronoUnit.MILLIS) + "  " + event.type());
     }
     StepFailedException.require(events.size() >= 8, "the event log has only " + events.size());
     return Map.of("events", events.size(), "head", events.getLast().digest());
-  }
-
-  private static String shortened(String text) {
-    return text.length() <= 100 ? text : text.substring(0, 97) + "...";
   }
 }

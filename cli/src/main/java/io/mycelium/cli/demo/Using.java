@@ -6,8 +6,11 @@ import io.mycelium.cli.client.Answers;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.routes.AuditApi.EventFacts.Sealed;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +40,9 @@ final class Using {
   }
 
   Map<String, Object> index(String node, Origin origin) {
-    String input = Json.write(Map.of("directory", places.home().resolve("docs").toString()));
+    String input = "directory=" + places.home().resolve("docs");
     String before = MainJob.holdings(shell, node, node);
-    JsonNode result = task(SEARCH, "index", input, node);
+    JsonNode result = task(SEARCH, "index", node, input);
     MainJob.awaitGossip(shell, node, before);
     long files = result.path("files").asLong();
     StepFailedException.require(files > 0, "no file of the documentation was indexed: " + result);
@@ -47,17 +50,21 @@ final class Using {
     Map<String, Object> figures = new LinkedHashMap<>();
     int peers = 0;
     long fromSource = 0;
+    long fromPeers = 0;
     for (Payloads.Share share : evidence.sources()) {
       figures.put(share.label(), share.transferredBytes());
       if (!share.isPeer()) {
         fromSource += share.transferredBytes();
       } else if (share.transferredBytes() > 0) {
         peers++;
+        fromPeers += share.transferredBytes();
       }
     }
     figures.put("transfer-ms", evidence.durationMs());
     figures.put("files", files);
-    shell.say("bytes per source: " + figures);
+    shell.say(
+        "%d bytes came from the source, and %d from %s"
+            .formatted(fromSource, fromPeers, peers == 1 ? "1 peer" : peers + " peers"));
     boolean holds =
         switch (origin) {
           case SOURCE -> peers == 0 && fromSource > 0;
@@ -83,26 +90,12 @@ final class Using {
     return found;
   }
 
-  /** Submits a task that runs on a node, waits for it, and gives its result. */
-  private JsonNode task(String component, String operation, String input, String node) {
-    boolean coordination = component.equals("network-services");
-    JsonNode task =
-        Shell.parse(
-            shell.run(
-                "task",
-                "submit",
-                coordination ? "--kind" : "--component",
-                coordination ? "network-coordination" : component,
-                "--operation",
-                operation,
-                "--input",
-                input,
-                "--option",
-                "node=" + node,
-                "--wait",
-                "-o",
-                "json"));
-    return Shell.parse(Answers.facts(task, TaskStatusFacts.Result.class).result());
+  /** Runs an operation on a node, and returns its result. */
+  private JsonNode task(String component, String operation, String node, String... input) {
+    List<String> command = new ArrayList<>(List.of("run", component, operation));
+    command.addAll(List.of(input));
+    command.addAll(List.of("--on", node));
+    return Shell.parse(shell.run(command.toArray(String[]::new)));
   }
 
   /** Publishes the script that {@code init} writes, and runs it on a file: its own description. */
@@ -121,11 +114,11 @@ final class Using {
 
   Map<String, Object> searchTwice() {
     String node = shell.node("node-3").id();
-    String input = Json.write(Map.of("query", "journal AND warden", "limit", 3));
-    JsonNode first = task(SEARCH, "search", input, "node-3");
+    String[] input = {"query=warden", "limit:=3"};
+    JsonNode first = task(SEARCH, "search", "node-3", input);
     int loadsBefore = events(node, "component.load-started").size();
     long begun = System.nanoTime();
-    JsonNode second = task(SEARCH, "search", input, "node-3");
+    JsonNode second = task(SEARCH, "search", "node-3", input);
     long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
     int loads = events(node, "component.load-started").size();
     StepFailedException.require(loads == loadsBefore, "the second use loaded the component again");
@@ -176,19 +169,36 @@ final class Using {
     return last;
   }
 
-  Map<String, Object> configures() {
+  Map<String, Object> configures() throws IOException {
     String services = "network-services";
-    String settings = Json.write(Map.of("settings", Map.of("retention.days", 30)));
-    JsonNode written = task(services, "config.set", settings, "node-1");
+    Path settings = places.work().resolve("settings.json");
+    Files.writeString(settings, Json.write(Map.of("settings", Map.of("retention.days", 30))));
+    String task =
+        shell.run(
+            "task",
+            "submit",
+            "--kind",
+            "network-coordination",
+            "--operation",
+            "config.set",
+            "--input",
+            "@" + settings,
+            "--on",
+            "node-1",
+            "--wait",
+            "-o",
+            "json");
+    JsonNode written =
+        Shell.parse(Answers.facts(Shell.parse(task), TaskStatusFacts.Result.class).result());
     long revision = written.path("revision").asLong();
     for (String node : List.of("node-2", "node-3")) {
-      JsonNode effective = task(services, "config.effective", "{}", node);
+      JsonNode effective = task(services, "config.effective", node);
       StepFailedException.require(
           effective.path("revision").asLong() == revision
               && effective.path("settings").path("retention.days").asInt() == 30,
           "%s has %s in force".formatted(node, effective));
     }
-    JsonNode sample = task(services, "monitor.sample", "{}", "node-1");
+    JsonNode sample = task(services, "monitor.sample", "node-1");
     return Map.of("revision", revision, "figures-sampled", sample.path("figures").size());
   }
 }
