@@ -29,10 +29,17 @@ public interface PeerFinder {
    * @param peers the peers that offer the bundle or a part of it, best first
    * @param fetching the nodes of this zone that fetch it now, this one first; empty when it is the
    *     only one
+   * @param wanting how many nodes of this zone want it, this one included; for a file, also those
+   *     that read it in order and so offer no part
    */
-  record Found(List<Source> peers, List<NodeId> fetching) {
+  record Found(List<Source> peers, List<NodeId> fetching, int wanting) {
     /** An empty result. */
     public static final Found NOTHING = new Found(List.of(), List.of());
+
+    /** A result in which only the fetching nodes want the content. */
+    public Found(List<Source> peers, List<NodeId> fetching) {
+      this(peers, fetching, fetching.size());
+    }
 
     /** Copies the lists. */
     public Found {

@@ -5,6 +5,7 @@ import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -76,7 +77,7 @@ final class FileDraft implements AutoCloseable {
     boolean isMoved = mayMove.getAsBoolean() && linked(path, file);
     try (FileDraft draft = new FileDraft(folder, path, sizeBytes)) {
       if (isMoved) {
-        Files.setPosixFilePermissions(path, InlineFiles.READ_ONLY.value());
+        trim(path);
         draft.forceSoon();
         FileHash.read(path, draft.hash::update, progress);
       } else {
@@ -89,12 +90,14 @@ final class FileDraft implements AutoCloseable {
   }
 
   /**
-   * Gives a file with one name a second one. Unlike a rename, that leaves the original for another
-   * try. False across file systems, or where the links can't be counted.
+   * Gives a file with one name and no attributes of a user a second name. Unlike a rename, that
+   * leaves the original for another try. False across file systems, or where the links or
+   * attributes can't be counted.
    */
   private static boolean linked(Path draft, Path file) {
     try {
-      if (!Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS).equals(1)) {
+      if (!Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS).equals(1)
+          || !Files.readAttributes(file, "user:*", LinkOption.NOFOLLOW_LINKS).isEmpty()) {
         return false;
       }
       Files.createLink(draft, file);
@@ -102,6 +105,16 @@ final class FileDraft implements AutoCloseable {
     } catch (IOException | UnsupportedOperationException _) {
       return false;
     }
+  }
+
+  /** Frees the blocks that a program has allocated beyond the end, and replaces its permissions. */
+  private static void trim(Path path) throws IOException {
+    var _ = path.toFile().setWritable(true);
+    try (RandomAccessFile open = new RandomAccessFile(path.toFile(), "rw")) {
+      // FileChannel.truncate does nothing for the same length.
+      open.setLength(open.length());
+    }
+    Files.setPosixFilePermissions(path, InlineFiles.READ_ONLY.value());
   }
 
   /** Hashes more of what a resumed draft held; true if nothing is left, so that it can grow. */

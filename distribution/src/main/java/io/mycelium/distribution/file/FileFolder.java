@@ -167,7 +167,7 @@ public final class FileFolder {
         }
         added.accept(stored.getLast());
         if (heldBytes >= MAX_HELD_BYTES || stored.size() == files.size()) {
-          InlineFiles.write(this, small, this::newCopy);
+          InlineFiles.add(this, small);
           small.clear();
           heldBytes = 0;
         }
@@ -192,7 +192,11 @@ public final class FileFolder {
 
   /** The same for small read-only drafts that are not empty, together with other callers. */
   void commit(List<Verified> files, FolderForce opened) throws IOException {
-    commit(files, paths -> forces.force(paths, opened));
+    commit(files, paths -> force(paths, opened));
+  }
+
+  void force(List<Path> paths, FolderForce opened) throws IOException {
+    forces.force(paths, opened);
   }
 
   private interface Force {

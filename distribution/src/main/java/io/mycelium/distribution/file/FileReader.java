@@ -5,6 +5,7 @@ import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;
+import io.mycelium.distribution.swarm.TransferLimits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -14,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Reads a range of a file in order, from this node or from a peer, and verifies each chunk. */
 public final class FileReader {
-  /** How long a peer may take for a chunk, or to connect. */
-  private static final Duration CHUNK_LIMIT = Duration.ofSeconds(20);
+  private static final TransferLimits SWARM = TransferLimits.defaults();
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(20);
 
   /** Keeps a link with a long round trip busy. */
   private static final int CHUNKS_AHEAD = 8;
@@ -26,6 +27,9 @@ public final class FileReader {
   private final ByteBuffer buffer;
   private final boolean verifies;
   private long position;
+
+  /** The factor on a chunk's time. It doubles at each timeout, since many may share a slow link. */
+  private int patience = 1;
 
   /** A reader of the bytes from {@code start} up to, but without, {@code end}. */
   public FileReader(ContentLayout layout, long start, long end, OutputStream out) {
@@ -88,9 +92,15 @@ public final class FileReader {
    * @throws SourceException if the peer fails, or sends a wrong chunk
    */
   public void from(Source peer) throws IOException {
+    from(peer, SWARM.chunkTimeout().plusSeconds(buffer.capacity() / SWARM.minBytesPerSecond()));
+  }
+
+  /** The same with the time for a chunk, before any timeout has extended it. */
+  void from(Source peer, Duration chunkLimit) throws IOException {
     try (SourceSession session = peer.session(layout)) {
       inTime(
           session,
+          CONNECT_LIMIT,
           () -> {
             if (!session.available().isComplete()) {
               throw new SourceException("it has only a part of " + layout.name());
@@ -102,7 +112,7 @@ public final class FileReader {
         while (requested <= Math.min(chunk + CHUNKS_AHEAD, chunkAt(end - 1))) {
           session.request(requested++);
         }
-        inTime(session, () -> receive(session, chunk));
+        inTime(session, chunkLimit.multipliedBy(patience), () -> receive(session, chunk));
         if (!write(chunk)) {
           throw new SourceException(
               "it sent a damaged chunk %d of %s".formatted(chunk, layout.name()));
@@ -118,11 +128,11 @@ public final class FileReader {
     session.fetch(chunk, emptyFor(chunk));
   }
 
-  private static void inTime(SourceSession session, Runnable step) {
+  private void inTime(SourceSession session, Duration limit, Runnable step) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     var _ =
         ended
-            .orTimeout(CHUNK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+            .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(
                 _ -> {
                   session.close();
@@ -131,7 +141,9 @@ public final class FileReader {
     try {
       step.run();
     } finally {
-      ended.complete(null);
+      if (!ended.complete(null)) {
+        patience = Math.min(2 * patience, SWARM.maxPatience());
+      }
     }
   }
 

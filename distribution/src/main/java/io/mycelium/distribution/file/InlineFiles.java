@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads and stores the files that are small enough to travel inside of messages, in groups. */
 public final class InlineFiles {
@@ -103,20 +104,44 @@ public final class InlineFiles {
   /** The same for contents that the caller has verified, each of at most one chunk. */
   public static void store(
       FileFolder folder, Map<StoredFile, byte[]> contents, Function<StoredFile, FileCopy> times) {
-    Map<StoredFile, byte[]> missing = new HashMap<>(contents);
-    missing
-        .keySet()
-        .removeIf(
-            file -> read(folder, file).isPresent() && folder.merge(times.apply(file)).isPresent());
     try {
-      write(folder, missing, times);
+      write(folder, renew(folder, contents, times), times);
     } catch (IOException e) {
       throw FileStoreException.io("store small files", e);
     }
   }
 
-  /** Writes verified contents, also those that the folder has. */
-  static void write(
+  /** Renews the sound copies that the folder has, and returns the other contents. */
+  private static Map<StoredFile, byte[]> renew(
+      FileFolder folder, Map<StoredFile, byte[]> contents, Function<StoredFile, FileCopy> times) {
+    Map<StoredFile, byte[]> missing = new HashMap<>(contents);
+    missing
+        .keySet()
+        .removeIf(
+            file -> read(folder, file).isPresent() && folder.merge(times.apply(file)).isPresent());
+    return missing;
+  }
+
+  /** Stores outputs as new. A renewed copy is forced too, for its times and its name. */
+  static void add(FileFolder folder, Map<StoredFile, byte[]> contents) throws IOException {
+    Map<StoredFile, byte[]> missing;
+    try (FolderForce disk = folder.forceOf(contents.size())) {
+      missing = renew(folder, contents, folder::newCopy);
+      List<Path> renewed =
+          contents.keySet().stream()
+              .filter(file -> file.sizeBytes() > 0 && !missing.containsKey(file))
+              .map(file -> folder.path(file.digest()))
+              .flatMap(path -> Stream.of(path, path.resolveSibling("")))
+              .distinct()
+              .toList();
+      if (!renewed.isEmpty()) {
+        folder.force(renewed, disk);
+      }
+    }
+    write(folder, missing, folder::newCopy);
+  }
+
+  private static void write(
       FileFolder folder, Map<StoredFile, byte[]> contents, Function<StoredFile, FileCopy> times)
       throws IOException {
     List<StoredFile> files =

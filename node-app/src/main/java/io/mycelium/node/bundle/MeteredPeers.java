@@ -14,7 +14,7 @@ record MeteredPeers(Peers peers, ZoneBudgets budgets) implements Peers {
     return () -> {
       PeerFinder.Found found = finder.find();
       return new PeerFinder.Found(
-          found.peers().stream().map(budgets::metered).toList(), found.fetching());
+          found.peers().stream().map(budgets::metered).toList(), found.fetching(), found.wanting());
     };
   }
 

@@ -19,6 +19,7 @@ import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.peer.RateClass;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.swarm.TransferLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,6 +39,7 @@ public final class FileFetcher {
   static final Duration TAKE_WAIT = Duration.ofSeconds(2);
   private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+  private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
   private static final int MAX_TRIES = 4;
 
   /** Each of two holders serves one node at its full rate. */
@@ -164,13 +166,13 @@ public final class FileFetcher {
   private Optional<ContentLayout> swarmLayout(StoredFile file, List<NodeId> holders) {
     if (FileChunks.isHuge(file.sizeBytes())
         || downloads.early().isOpen(file)
-        || finder(file, holders).find().fetching().size() < MIN_SWARM_NODES) {
+        || finder(file, holders).find().wanting() < MIN_SWARM_NODES) {
       return Optional.empty();
     }
     try {
       return Optional.of(peers.layout(file, holders, true));
     } catch (FileStoreException _) {
-      // The holders are still hashing the chunks; the download in order reports other failures.
+      // The download in order needs no digests, and reports the failure if it has one too.
       return Optional.empty();
     }
   }
@@ -235,15 +237,22 @@ public final class FileFetcher {
   void readFrom(List<NodeId> holders, StoredFile file, FileReader reader) throws IOException {
     String reason = "no node offers it";
     int tries = 0;
+    Deadline stalled = Deadline.after(TransferLimits.defaults().stalledAfter());
     while (tries < MAX_TRIES && !Thread.currentThread().isInterrupted()) {
       long before = reader.position();
+      boolean isBusy = false;
       for (Source source : finder(file, holders).find().peers()) {
         try {
           reader.from(source);
           return;
         } catch (SourceException e) {
           reason = String.valueOf(e.getMessage());
+          isBusy |= e.isWithoutPlace();
         }
+      }
+      if (isBusy && !stalled.isOver()) {
+        Deadline.pauseUnlessInterrupted(BUSY_PAUSE);
+        continue;
       }
       tries = reader.position() > before ? 0 : tries + 1;
       Deadline.pauseUnlessInterrupted(RETRY_AFTER.multipliedBy(tries));

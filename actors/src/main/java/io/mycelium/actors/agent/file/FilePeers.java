@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.file;
 import io.mycelium.actors.agent.file.FileEndpoint.Command;
 import io.mycelium.actors.agent.file.FileEndpoint.Reply;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.file.FileChunks;
@@ -15,11 +16,12 @@ import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.source.ByteBudget;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +57,9 @@ public record FilePeers(
 
   /** How long a node may take to answer. */
   static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  /** How long a holder may hash a file of up to 10 GiB, to list its chunks. */
+  private static final Duration HASHING_LIMIT = Duration.ofMinutes(10);
 
   private static final Duration LAST_LIMIT = Duration.ofSeconds(25);
 
@@ -202,12 +207,19 @@ public record FilePeers(
   ContentLayout layout(StoredFile file, Collection<NodeId> holders, boolean digests) {
     Optional<ContentLayout> layout = FileChunks.layout(file, folder.chunks(file, digests));
     String reason = "it does not answer";
-    for (Iterator<NodeId> nodes = holders.iterator(); layout.isEmpty() && nodes.hasNext(); ) {
-      Reply reply = chunks(nodes.next(), file, digests);
+    Deadline hashed =
+        Deadline.after(FileChunks.isHuge(file.sizeBytes()) ? Duration.ZERO : HASHING_LIMIT);
+    for (Deque<NodeId> nodes = new ArrayDeque<>(holders); layout.isEmpty() && !nodes.isEmpty(); ) {
+      NodeId node = nodes.remove();
+      Reply reply = chunks(node, file, digests);
       if (reply instanceof Reply.Chunks chunks) {
         layout = FileChunks.layout(file, chunks.digests());
       } else if (reply instanceof Reply.Failed failed) {
         reason = failed.reason();
+        if (reason.startsWith(HugeFiles.VERIFYING) && !hashed.isOver()) {
+          // The holder waits before it gives this answer, so no pause is needed.
+          nodes.add(node);
+        }
       }
     }
     if (layout.isEmpty()) {

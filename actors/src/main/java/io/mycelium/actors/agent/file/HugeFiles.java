@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  * GiB do. Thread-safe; all methods block.
  */
 public final class HugeFiles {
+  /** Begins the reason of a node that lists a file's chunks; other nodes recognize it by this. */
+  static final String VERIFYING = "a node is verifying its copy";
+
   private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
 
   private final FilePeers peers;
@@ -105,8 +108,9 @@ public final class HugeFiles {
     }
     throw new FileStoreException(
         Reason.UNAVAILABLE,
-        "a node is verifying its copy, and has read %d of %d MiB"
-            .formatted(hashedBytes.getOrDefault(file, 0L) >> 20, file.sizeBytes() >> 20));
+        "%s, and has read %d of %d MiB"
+            .formatted(
+                VERIFYING, hashedBytes.getOrDefault(file, 0L) >> 20, file.sizeBytes() >> 20));
   }
 
   private Future<Void> start(StoredFile file, Consumer<Progress> pass) {

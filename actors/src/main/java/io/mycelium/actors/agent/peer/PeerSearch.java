@@ -144,7 +144,14 @@ public final class PeerSearch implements Peers {
       seekers.remove(self);
       answers.putAll(
           ask(choose(seekers.stream().filter(node -> !answers.containsKey(node)).toList(), zones)));
-      return new Found(sources(answers, zones), fetching(seekers, answers, zones));
+      List<Source> sources = sources(answers, zones);
+      List<NodeId> fetching = fetching(seekers, answers, zones);
+      if (!known.isEmpty()) {
+        // A seeker without a part of a file has not given up: it reads in order, or is about to
+        // begin.
+        answers.values().removeIf(PeerEndpoint.Holding.NotHeld.class::isInstance);
+      }
+      return new Found(sources, fetching, fetching(seekers, answers, zones).size());
     }
 
     /** Chooses the nodes that were asked least recently, and among them this zone's first. */

@@ -34,7 +34,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +48,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes in one process, each with its real folder, endpoint and data plane on loopback. */
 final class FileFleet implements AutoCloseable {
@@ -82,8 +82,8 @@ final class FileFleet implements AutoCloseable {
   /** Whether each further node has a zone of its own, and budgets. */
   volatile boolean metered;
 
-  /** Whether each download finds that many nodes want its file. */
-  volatile boolean crowded;
+  /** If set, each further node finds its peers as a member does. */
+  volatile @Nullable RealSearches searches;
 
   volatile Duration healAfter = Duration.ZERO;
   volatile long budgetBytes = 1000;
@@ -132,7 +132,17 @@ final class FileFleet implements AutoCloseable {
               () -> names,
               FileFleet.this::ask,
               _ -> Optional.of(budget).filter(_ -> metered));
-      files = new FleetFiles(peers, new FileFetcher(peers, downloads, this::sources));
+      server =
+          new PeerServer(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+              tickets,
+              downloads::share,
+              new PeerServerSettings(Transport.plain(), PeerLimits.defaults(), BundleAccess.ALL),
+              System::nanoTime);
+      RealSearches real = searches;
+      Function<List<NodeId>, Peers> sources =
+          real == null ? this::sources : real.join(id, server.address(), tickets, downloads)::among;
+      files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
       keeper =
           new FileKeeper(
               files,
@@ -158,16 +168,9 @@ final class FileFleet implements AutoCloseable {
       endpoint =
           actors.spawn(
               FileEndpoint.create(id, files.fetcher(), keeper, Thread::startVirtualThread));
-      server =
-          new PeerServer(
-              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-              tickets,
-              downloads::share,
-              new PeerServerSettings(Transport.plain(), PeerLimits.defaults(), BundleAccess.ALL),
-              System::nanoTime);
     }
 
-    private Peers sources(List<NodeId> holders) {
+    Peers sources(List<NodeId> holders) {
       return (content, rate) ->
           () ->
               new PeerFinder.Found(
@@ -188,7 +191,7 @@ final class FileFleet implements AutoCloseable {
                                   Duration.ofSeconds(2)))
                       .map(peer -> metered ? new MeteredPeer(peer, budget) : peer)
                       .toList(),
-                  crowded ? Collections.nCopies(3, id) : List.of());
+                  List.of());
     }
 
     boolean has(StoredFile file) {

@@ -1,15 +1,24 @@
 package io.mycelium.actors.agent.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mycelium.actors.agent.file.FileFleet.Node;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.download.PeerFinder;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.distribution.source.Source;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.source.SourceId;
+import io.mycelium.distribution.source.SourceKind;
+import io.mycelium.distribution.source.SourceSession;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -18,6 +27,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -147,20 +157,84 @@ final class LargeFilesTest extends FileFleetFixture {
   }
 
   @Test
-  void swarm_ofManyNodes_hasTheHolderListItsDigestsOnce() throws IOException {
+  void swarm_beginsWithTheThirdMember_andHasTheHolderListItsDigestsOnce() throws IOException {
+    try (RealSearches searches = new RealSearches(actors, temp.resolve("cache"))) {
+      fleet.searches = searches;
+      keep(fleet.start("holder"), content);
+      // A node that reads in order has asked the holder, and offers no part.
+      assertReads(fleet.start("a"));
+      Node second = fleet.start("b");
+      assertFetches(second);
+      assertThat(stored(second, ".chunks")).as("two need no swarm").doesNotExist();
+      assertReads(fleet.start("c"));
+
+      Node third = fleet.start("d");
+      assertFetches(third);
+      assertThat(stored(third, ".chunks")).exists();
+      third.folder.erase(file.digest(), Long.MAX_VALUE);
+      assertThat(stored(third, "").getParent()).isEmptyDirectory();
+
+      second.stop();
+      assertFetches(fleet.start("e"));
+      var _ = hashed.passesOver(SIZE);
+      assertFetches(fleet.start("f"));
+      // The swarm may fetch its last chunks from both holders; a holder's new list would add two.
+      assertThat(hashed.passesOver(SIZE)).as("its chunks and the whole").isBetween(2.0, 3.5);
+    }
+  }
+
+  @Test
+  void download_fromAHolderWithoutAFreeSlot_waitsForOne() throws IOException {
     keep(fleet.start("a"), content);
-    fleet.crowded = true;
-    assertFetches(fleet.start("b"));
-    var _ = hashed.passesOver(SIZE);
+    Node node = fleet.start("b");
+    AtomicInteger searches = new AtomicInteger();
+    Source busy =
+        new Source() {
+          @Override
+          public SourceId id() {
+            return new SourceId("busy");
+          }
 
-    Node third = fleet.start("c");
-    assertFetches(third);
+          @Override
+          public SourceKind kind() {
+            return SourceKind.PEER;
+          }
 
-    // The swarm may fetch its last chunks from both holders; a holder's new list would add two.
-    assertThat(hashed.passesOver(SIZE)).as("its chunks and the whole").isBetween(2.0, 3.5);
-    assertThat(stored(third, ".chunks")).exists();
-    third.folder.erase(file.digest(), Long.MAX_VALUE);
-    assertThat(stored(third, "").getParent()).isEmptyDirectory();
+          @Override
+          public SourceSession session(ContentLayout layout) {
+            throw SourceException.withoutPlace();
+          }
+        };
+    FileFetcher fetcher =
+        new FileFetcher(
+            node.files.peers(),
+            node.downloads,
+            holders ->
+                searches.incrementAndGet() > 5
+                    ? node.sources(holders)
+                    : (_, _) -> PeerFinder.of(List.of(busy)));
+
+    assertThat(fetcher.fetch(file, Progress.NONE)).hasSize(SIZE);
+  }
+
+  @Test
+  void read_ofARestoredCopy_waitsWhileItsHolderHashesIt() throws IOException {
+    Node holder = fleet.start("a");
+    keep(holder, content);
+    Files.delete(stored(holder, ".sums"));
+    Node other = fleet.start("b");
+    long before = fleet.requests.get();
+    CompletableFuture<Void> reading;
+
+    // The hashing can't end without this lock. The requests are a survey, and two for the list.
+    synchronized (holder.folder) {
+      reading = CompletableFuture.runAsync(() -> assertReads(other), Thread::startVirtualThread);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> reading.isDone() || fleet.requests.get() >= before + 3);
+    }
+
+    assertThat(reading).succeedsWithin(Duration.ofMinutes(1));
   }
 
   @Test
@@ -225,6 +299,53 @@ final class LargeFilesTest extends FileFleetFixture {
 
     Files.createLink(temp.resolve("other"), output);
     assertThat(Files.isSameFile(add(node, output, true), output)).isFalse();
+  }
+
+  @Test
+  void output_withExtendedAttributes_isStoredWithoutThem() throws IOException {
+    Path output = Files.write(temp.resolve("output"), content);
+    Files.setAttribute(output, "user:note", new byte[] {1});
+
+    assertThat(Files.readAttributes(add(fleet.start("a"), output, true), "user:*")).isEmpty();
+  }
+
+  @Test
+  void output_withBlocksBeyondItsEnd_isMovedWithoutThem() throws Exception {
+    Path output = Files.write(temp.resolve("output"), content);
+    var _ = run("fallocate", "--keep-size", "--length", "64M", output.toString());
+    Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("r--------"));
+
+    Path moved = add(fleet.start("a"), output, true);
+
+    assertThat(Files.isSameFile(moved, output)).isTrue();
+    assertThat(512 * Long.parseLong(run("stat", "--format=%b", moved.toString())))
+        .isLessThan(SIZE + MIB);
+  }
+
+  private static String run(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output.strip();
+  }
+
+  @Test
+  void smallOutput_thatTheStoreHas_isRenewed_andWrittenOnlyIfItsCopyIsDamaged() throws IOException {
+    Node node = fleet.start("a");
+    byte[] small = bytes(100);
+    Path output = Files.write(temp.resolve("output"), small);
+    StoredFile added = node.files.add(output);
+    Path copy = node.files.fetch(added, Progress.NONE);
+    Path first = Files.createLink(temp.resolve("first"), copy);
+    fleet.after(Duration.ofDays(1));
+
+    var _ = node.files.add(output);
+    assertThat(Files.isSameFile(copy, first)).isTrue();
+    assertThat(node.folder.find(added.digest())).contains(node.folder.newCopy(added));
+
+    rot(copy, 5);
+    var _ = node.files.add(output);
+    assertThat(copy).hasBinaryContent(small);
   }
 
   @Test
