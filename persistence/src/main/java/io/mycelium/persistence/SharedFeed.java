@@ -4,11 +4,14 @@ import io.mycelium.actors.event.StoredSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,13 +43,13 @@ public final class SharedFeed implements JournalReader {
   private final long maxBytes;
   private final LongSupplier nanos;
 
-  /** Held while the store is read, so that two followers do not read the same page. */
+  /** Held while pages are read, so that two followers do not read the same page. */
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private final NavigableMap<Long, Page> pages = new TreeMap<>();
   private final Queue<Page> oldestFirst = new ArrayDeque<>();
   private @Nullable StoredRow newest;
-  private String revision = "";
+  private volatile String revision = "";
   private long bytes;
 
   /** All rows after an index, up to the last of them. */
@@ -65,19 +68,27 @@ public final class SharedFeed implements JournalReader {
 
   @Override
   public List<StoredRow> follow(long ordering, String idPrefix, int limit) {
-    if (maxBytes == 0) {
-      return store.eventsAfter(ordering, idPrefix, limit);
-    }
+    List<StoredRow> found = new ArrayList<>();
+    OptionalLong rest =
+        maxBytes == 0 ? OptionalLong.of(ordering) : share(ordering, idPrefix, limit, found);
+    // Without the lock, since the search for a rare prefix can pass the whole log.
+    rest.ifPresent(after -> found.addAll(store.eventsAfter(after, idPrefix, limit - found.size())));
+    return found;
+  }
+
+  /** Adds rows from pages; returns the index after which the store has the rest, if any. */
+  private OptionalLong share(long ordering, String idPrefix, int limit, List<StoredRow> found) {
     lock.lock();
     try {
-      StoredRow anchor = newest;
-      List<StoredRow> rows = gather(ordering, idPrefix, limit);
+      Set<StoredRow> anchors = new HashSet<>();
+      OptionalLong rest = gather(ordering, idPrefix, limit, found, anchors);
       // INVARIANT: after the reads, or pages from before and after a fork could be joined.
-      if (anchor == null || isStored(anchor)) {
-        return rows;
+      if (anchors.stream().allMatch(this::isStored)) {
+        return rest;
       }
       clear();
-      return gather(ordering, idPrefix, limit);
+      found.clear();
+      return OptionalLong.of(ordering);
     } catch (RuntimeException e) {
       // New pages may follow an anchor that was not checked.
       clear();
@@ -91,18 +102,21 @@ public final class SharedFeed implements JournalReader {
     return store.events(row.persistenceId(), row.sequenceNr(), row.sequenceNr(), 1).contains(row);
   }
 
-  private List<StoredRow> gather(long ordering, String idPrefix, int limit) {
-    List<StoredRow> found = new ArrayList<>();
+  /** The anchors are the rows that were the newest kept one before a page was used or read. */
+  private OptionalLong gather(
+      long ordering, String idPrefix, int limit, List<StoredRow> found, Set<StoredRow> anchors) {
     long position = ordering;
     int reads = 0;
     boolean more = true;
     while (more && found.size() < limit) {
+      if (newest != null) {
+        anchors.add(newest);
+      }
       long after = position;
       List<StoredRow> rows = keptAfter(after);
       if (rows.isEmpty()) {
         if (++reads > MAX_READS) {
-          found.addAll(store.eventsAfter(after, idPrefix, limit - found.size()));
-          break;
+          return OptionalLong.of(after);
         }
         rows = read(after);
         more = rows.size() == PAGE;
@@ -113,7 +127,7 @@ public final class SharedFeed implements JournalReader {
           .forEach(found::add);
       position = rows.isEmpty() ? after : rows.getLast().ordering();
     }
-    return found;
+    return OptionalLong.empty();
   }
 
   /** The kept page that has the next row after an index; empty if there is none. */
@@ -159,6 +173,9 @@ public final class SharedFeed implements JournalReader {
 
   /** Drops all pages if this text, which changes when events leave the store, is a new one. */
   public void revise(String current) {
+    if (current.equals(revision)) {
+      return;
+    }
     lock.lock();
     try {
       if (!current.equals(revision)) {
