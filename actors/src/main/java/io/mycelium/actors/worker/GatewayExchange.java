@@ -42,6 +42,9 @@ public final class GatewayExchange {
   /** A report can be lost, so each is repeated once in so many ticks. */
   private static final int REPEAT_TICKS = 20;
 
+  /** An announcement can be lost too, so it is repeated after each of so many ticks. */
+  private static final int ANNOUNCEMENT_REPEATS = 3;
+
   private static final int MAX_REPORTS_PER_MESSAGE = 24;
 
   /** The sessions of this member. No method may block. */
@@ -97,6 +100,8 @@ public final class GatewayExchange {
   private record Tick() {}
 
   private record BatchDue() {}
+
+  private record RepeatDue(NodeId worker, int left) {}
 
   private final Ports ports;
   private final ActorContext<Object> context;
@@ -163,8 +168,8 @@ public final class GatewayExchange {
         }
       }
       case Present(var incarnations) -> beginRound(incarnations);
-      case Announce(NodeId worker) ->
-          gateways.forEach(each -> each.tell(new GatewayMessage.StandingChanged(worker)));
+      case Announce(NodeId worker) -> announce(worker, ANNOUNCEMENT_REPEATS);
+      case RepeatDue(NodeId worker, int left) -> announce(worker, left);
       case Removed(NodeId worker) -> {
         heard.forget(worker);
         own.remove(worker);
@@ -188,6 +193,13 @@ public final class GatewayExchange {
       default -> throw new IllegalStateException("unexpected message " + message);
     }
     return Behaviors.same();
+  }
+
+  private void announce(NodeId worker, int repeats) {
+    gateways.forEach(each -> each.tell(new GatewayMessage.StandingChanged(worker)));
+    if (repeats > 0) {
+      timers.startSingleTimer(worker, new RepeatDue(worker, repeats - 1), TICK);
+    }
   }
 
   private void fromMember(GatewayMessage message) {

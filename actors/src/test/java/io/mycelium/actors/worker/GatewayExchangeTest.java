@@ -17,6 +17,7 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.worker.WorkerBoard.Presence;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -117,8 +118,9 @@ class GatewayExchangeTest {
     assertThat(first.delivered).isEmpty();
 
     first.exchange.tell(new GatewayExchange.Announce(worker.node()));
-    await().until(() -> second.checked.equals(List.of(worker.node())));
-    await().until(() -> first.checked.equals(List.of(worker.node())));
+    List<NodeId> withRepeats = Collections.nCopies(4, worker.node());
+    await().until(() -> second.checked.equals(withRepeats));
+    await().until(() -> first.checked.equals(withRepeats));
 
     ACTORS.stop(second.exchange);
     first.awaitWorker(2, Presence.SILENT);

@@ -18,11 +18,18 @@ public final class Connection implements AutoCloseable {
   /** The largest frame, which is also the largest message between members. */
   static final int MAX_FRAME_BYTES = 2 << 20;
 
+  /** Room for one pong, so that a queued pong does not send the next to the queue too. */
+  private static final int IDLE_BYTES = 100;
+
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   private final Wire wire;
   private final LongSupplier nanos;
   private final Lock writing = new ReentrantLock();
+
+  /** The bytes since the last {@link #writeIfIdle}; guarded by {@link #writing}. */
+  private long writtenBytes;
+
   private volatile long heardNanos;
   private volatile long gapNanos;
   private volatile @Nullable Thread writer;
@@ -75,6 +82,7 @@ public final class Connection implements AutoCloseable {
     frames.forEach(frame -> bytes.putInt(frame.length).put(frame));
     writing.lock();
     try {
+      writtenBytes += bytes.capacity();
       wire.write(bytes.flip());
     } finally {
       writing.unlock();
@@ -83,15 +91,20 @@ public final class Connection implements AutoCloseable {
 
   /**
    * Sends a small frame from the calling thread, which spares the writer a wake-up. Returns false
-   * without sending while other frames are being written.
+   * without sending if other frames are being written, or were since the last call: they may have
+   * filled the socket's buffer.
    */
   public boolean writeIfIdle(Frame frame) throws IOException {
     if (!writing.tryLock()) {
       return false;
     }
     try {
-      write(frame);
-      return true;
+      boolean idle = writtenBytes <= IDLE_BYTES;
+      writtenBytes = 0;
+      if (idle) {
+        write(frame);
+      }
+      return idle;
     } finally {
       writing.unlock();
     }
