@@ -1,5 +1,6 @@
 package io.mycelium.node.api.entity;
 
+import io.mycelium.actors.job.JobActor;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
@@ -11,8 +12,8 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /**
  * One list of open entities for the wakers of a member. It covers the types that they have asked
- * for. Tasks are listed apart: their waker needs a current list, and on Cassandra each listing of
- * them passes the tombstones of the finished ones. Thread-safe.
+ * for. Tasks and jobs are listed apart: on Cassandra each listing of them passes the tombstones of
+ * the finished ones, and can fail for that. Thread-safe.
  */
 public final class OpenEntities {
   /** Shorter than the period of any waker, so that none gets the same list twice. */
@@ -32,8 +33,19 @@ public final class OpenEntities {
   }
 
   /** The names of a type's open entities, as of a few seconds ago at most. Blocks. */
-  public synchronized List<String> of(EntityTypeKey<?> type) {
+  public List<String> of(EntityTypeKey<?> type) {
     String prefix = Retained.prefixOf(type);
+    List<String> listed =
+        type.name().equals(JobActor.KEY.name())
+            ? journal.allOpenIds(new TreeSet<>(List.of(prefix)))
+            : shared(prefix);
+    return listed.stream()
+        .filter(id -> id.startsWith(prefix))
+        .map(id -> id.substring(prefix.length()))
+        .toList();
+  }
+
+  private synchronized List<String> shared(String prefix) {
     prefixes.add(prefix);
     long now = nanos.getAsLong();
     if (listedTypes < prefixes.size() || now - listedNanos >= MAX_AGE.toNanos()) {
@@ -41,9 +53,6 @@ public final class OpenEntities {
       listedTypes = prefixes.size();
       listedNanos = now;
     }
-    return ids.stream()
-        .filter(id -> id.startsWith(prefix))
-        .map(id -> id.substring(prefix.length()))
-        .toList();
+    return ids;
   }
 }

@@ -1,7 +1,9 @@
 package io.mycelium.node.api.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.MemoryJournal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +24,15 @@ final class OpenEntitiesTest {
   private final List<String> stored = new ArrayList<>(List.of("Job|a", "Service|b", "Task|c"));
   private final AtomicInteger listings = new AtomicInteger();
   private final AtomicLong nanos = new AtomicLong();
+  private boolean jobsFail;
   private final OpenEntities open =
       new OpenEntities(
           new MemoryJournal() {
             @Override
             public List<String> allOpenIds(SortedSet<String> prefixes) {
+              if (jobsFail && prefixes.contains("Job|")) {
+                throw new JournalUnavailableException("too many tombstones");
+              }
               listings.incrementAndGet();
               return stored.stream()
                   .filter(id -> prefixes.stream().anyMatch(id::startsWith))
@@ -40,7 +46,7 @@ final class OpenEntitiesTest {
   }
 
   @Test
-  void fiveWakers_shareOneListingInEachRound_whichHasTheNewEntities() {
+  void wakersOtherThanThatOfJobs_shareOneListingInEachRound_whichHasTheNewEntities() {
     assertThat(round()).containsExactly("a", "b");
     listings.set(0);
     stored.add("Resident|d");
@@ -50,6 +56,14 @@ final class OpenEntitiesTest {
       assertThat(round()).containsExactly("a", "d", "b");
     }
 
-    assertThat(listings).hasValue(12);
+    assertThat(listings).hasValue(2 * 12);
+  }
+
+  @Test
+  void jobs_thatCannotBeListed_keepNoOtherTypeAsleep() {
+    jobsFail = true;
+
+    assertThatThrownBy(() -> open.of(TYPES.getFirst())).hasMessageContaining("tombstones");
+    assertThat(open.of(TYPES.getLast())).containsExactly("b");
   }
 }
