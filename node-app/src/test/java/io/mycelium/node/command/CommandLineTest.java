@@ -261,7 +261,9 @@ final class CommandLineTest {
     assertThat(out.toString()).contains("node.joined").contains("last");
   }
 
-  /** But those that run until they are ended, print a script, or take a file by that name. */
+  /**
+   * But those that run until they are ended, print a script or a key, or take a file by that name.
+   */
   @Test
   void verbs_thatAnswer_doSoInEachFormat() {
     Set<String> others =
@@ -272,6 +274,7 @@ final class CommandLineTest {
             "restart-check",
             "node-process",
             "generate-completion",
+            "audit proof-key",
             "bundle create");
     List<String> without = new ArrayList<>();
     leaves(RootCommand.commandLine(new PrivateKeys(environment::get, question -> null)), "")
