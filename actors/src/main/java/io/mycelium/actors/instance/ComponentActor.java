@@ -64,6 +64,7 @@ public final class ComponentActor
   private final SharedLeases shared;
   private final LoadCauses loadCauses = new LoadCauses();
   private long busyAtNanos;
+  private boolean isStopping;
 
   private ComponentActor(
       InstanceId id,
@@ -185,6 +186,10 @@ public final class ComponentActor
     effects.tellVoided(state);
     effects.startWatching(state);
     node.recovered(state);
+    if (isStopping) {
+      // The write that ends a shared lease has failed, and the shard sends its Stop only once.
+      self.tell(new ComponentCommand.Stop());
+    }
   }
 
   @Override
@@ -397,6 +402,7 @@ public final class ComponentActor
   }
 
   private Decision<ComponentEvent, ComponentState> stop() {
+    isStopping = true;
     effects.refuseAll("the instance is being moved or passivated: try again");
     early.refuse(id + ": the instance is being moved or passivated: try again");
     return Decision.stop();

@@ -15,8 +15,8 @@ public record LeaseHolder(TaskId task, long attempt) {
    */
   public static final String OF_CORE = "fleet.security-";
 
-  /** The prefix of the ids under which items and steps share a lease; no such tasks exist. */
-  static final String SHARED = "fleet.shared-";
+  /** The attempt of a shared lease. A user may choose any id, but no task gets this far. */
+  private static final long SHARED_ATTEMPT = Integer.MAX_VALUE;
 
   /** Refuses an attempt below 1. */
   public LeaseHolder {
@@ -26,9 +26,14 @@ public record LeaseHolder(TaskId task, long attempt) {
     }
   }
 
+  /** The holder that stands for the items and steps under one shared lease. */
+  public static LeaseHolder shared(String name) {
+    return new LeaseHolder(new TaskId("fleet.shared-" + name), SHARED_ATTEMPT);
+  }
+
   /** Whether it stands for the items and steps that share a lease. */
   public boolean isShared() {
-    return task.value().startsWith(SHARED);
+    return attempt == SHARED_ATTEMPT;
   }
 
   /** Whether the node itself is the holder. */

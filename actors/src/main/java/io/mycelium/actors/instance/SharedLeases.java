@@ -106,7 +106,7 @@ final class SharedLeases {
 
   private Share open(Lease first) {
     String name = "%s-%d-%d".formatted(id.node().shortForm(), writer.getAsLong(), ++number);
-    shares.add(new Share(first.of(new LeaseHolder(new TaskId(LeaseHolder.SHARED + name), 1))));
+    shares.add(new Share(first.of(LeaseHolder.shared(name))));
     return shares.getLast();
   }
 

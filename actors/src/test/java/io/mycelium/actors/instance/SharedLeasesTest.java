@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -142,6 +143,31 @@ class SharedLeasesTest {
     instance.tell(new ComponentCommand.Lost(1));
 
     assertThat(instance.lost).containsExactly("job.a.1: node was lost with incarnation 1");
+  }
+
+  @Test
+  void task_withAnIdLikeThatOfASharedLease_isFencedAndToldOfItsLoss() {
+    var _ = acquire("fleet.shared-x", 2);
+    instance.acquire("fleet.shared-x", 1);
+    assertThat(instance.refused().reason()).contains("is older than 2");
+
+    instance.tell(new ComponentCommand.Lost(1));
+
+    assertThat(instance.lost).containsExactly("fleet.shared-x: node was lost with incarnation 1");
+  }
+
+  @Test
+  void stop_whoseWriteFails_stillRecordsAndStops() {
+    runItems(2);
+    ActorRef<ComponentCommand> entity =
+        instance.hands.orders(AgentCommand.Hold.class).getFirst().replyTo().unsafeUpcast();
+    instance.cannotStore();
+
+    entity.tell(new ComponentCommand.Stop());
+
+    instance.replies.expectTerminated(entity, Duration.ofSeconds(10));
+    instance.restart();
+    assertThat(instance.state().attemptOf(new TaskId("job.a.2"))).isOne();
   }
 
   @Test

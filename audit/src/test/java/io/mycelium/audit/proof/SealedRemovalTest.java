@@ -100,8 +100,8 @@ final class SealedRemovalTest {
     ComponentId tool = new ComponentId("tool");
     Version version = Version.parse("1.0.0");
     String instance = "Component|" + new InstanceId(node, tool);
-    Lease shared = new Lease(new TaskId("fleet.shared-1"), 1, node, tool, version, 1, 1, 1);
-    Lease own = shared.of(new LeaseHolder(new TaskId("job.a.1"), 1));
+    Lease own = new Lease(new TaskId("job.a.1"), 1, node, tool, version, 1, 1, 1);
+    Lease shared = own.of(LeaseHolder.shared("1"));
     log.write(
         FleetSupervisor.KEY.name() + "|" + FleetSupervisor.ID,
         FleetSupervisor.EVENTS,
