@@ -13,8 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Follows the entity that records which events were moved into which archive file. */
-final class ArchiveLog {
-  static final String ID = "Archive|log";
+public final class ArchiveLog {
+  /** The id of that entity. */
+  public static final String ID = "Archive|log";
+
   static final EventCodec<Moved> EVENTS = EventCodec.of(Moved.class);
 
   /** The most leaves of one event; a multiple of {@link FeedCursor#PAGE}. */

@@ -44,6 +44,7 @@ final class Exposure {
     private final Instant from;
     private final Set<String> tasks = new LinkedHashSet<>();
     private long attempts;
+    private boolean incomplete;
     private @Nullable Instant to;
     private String end;
 
@@ -125,6 +126,10 @@ final class Exposure {
     if (stay.tasks.size() == MAX_TASKS) {
       notes.add("A row names its first %d tasks, and counts all attempts.".formatted(MAX_TASKS));
     }
+    if (stay.incomplete) {
+      notes.add(
+          "An incomplete row may omit items and steps: only their own events name them, and events have been archived or sealed since.");
+    }
     return Resource.of(
         node + "/" + BundleLibraries.name(bundle),
         new AuditApi.ExposureFacts(
@@ -136,7 +141,8 @@ final class Exposure {
             stay.to,
             stay.end,
             stay.attempts,
-            List.copyOf(stay.tasks)));
+            List.copyOf(stay.tasks),
+            stay.incomplete));
   }
 
   private List<Stay> stays(InstanceId instance, Instant time) {
@@ -153,6 +159,9 @@ final class Exposure {
             });
     unrecorded.forEach(
         history, time, lease -> Stays.used(stays.shared.get(lease.generation()), lease.task()));
+    unrecorded.incomplete(history).stream()
+        .flatMap(lease -> Stream.ofNullable(stays.shared.get(lease.generation())))
+        .forEach(stay -> stay.incomplete = true);
     return stays.all;
   }
 

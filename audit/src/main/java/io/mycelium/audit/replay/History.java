@@ -21,7 +21,9 @@ import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.audit.proof.ArchiveLog;
 import io.mycelium.audit.proof.ReusedIds;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
@@ -42,6 +44,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
 
@@ -216,6 +219,16 @@ final class History {
   }
 
   private void chain(Audited<?> from, Instant time, BiConsumer<Long, Envelope> visitor) {
+    var _ = until(from, next -> !isBy(next.time().wall(), time), visitor);
+  }
+
+  /** The index of the entity's first later event that passes a test; else the largest number. */
+  long indexAfter(Envelope event, Predicate<Envelope> test) {
+    return until(Audited.at(event, ""), test, (_, _) -> {});
+  }
+
+  private long until(
+      Audited<?> from, Predicate<Envelope> ends, BiConsumer<Long, Envelope> visitor) {
     String persistenceId = from.persistenceId();
     Audited<?> last = from;
     List<StoredRow> page;
@@ -224,13 +237,21 @@ final class History {
       for (StoredRow row : page) {
         Envelope next = row.envelope();
         last.follow(next);
-        if (!isBy(next.time().wall(), time)) {
-          return;
+        if (ends.test(next)) {
+          return row.ordering();
         }
         visitor.accept(row.ordering(), next);
         last = Audited.at(next, "");
       }
     } while (page.size() == PAGE);
+    return Long.MAX_VALUE;
+  }
+
+  /** Whether events after an index may have left the journal, by archiving or sealing. */
+  boolean mayLackEventsAfter(long index) {
+    return Stream.of(ArchiveLog.ID, SealLog.ID)
+        .flatMap(id -> journal.last(id).stream())
+        .anyMatch(row -> row.ordering() > index);
   }
 
   /** Visits the envelopes of all entities with an id prefix, in the order of the feed. */

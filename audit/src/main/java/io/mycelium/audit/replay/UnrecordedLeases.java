@@ -1,5 +1,6 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.Attempts;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
@@ -10,6 +11,7 @@ import io.mycelium.audit.replay.History.Recorded;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -23,14 +25,16 @@ final class UnrecordedLeases {
 
   /** The life of a shared lease in the feed, and the attempts that were recorded until its end. */
   private static final class Span {
+    private final Envelope grant;
     private final long from;
     private final Attempts earlier;
     private final Set<LeaseHolder> later = new HashSet<>();
-    private long to = Long.MAX_VALUE;
+    private boolean isOpen = true;
 
-    Span(long from, Attempts earlier) {
-      this.from = from;
-      this.earlier = earlier;
+    Span(Recorded<ComponentEvent, ComponentState> granted) {
+      this.grant = granted.envelope();
+      this.from = granted.index();
+      this.earlier = granted.before().attempts();
     }
   }
 
@@ -38,29 +42,46 @@ final class UnrecordedLeases {
   void add(Recorded<ComponentEvent, ComponentState> recorded) {
     switch (recorded.event()) {
       case ComponentEvent.LeaseGranted(Lease lease) when lease.holder().isShared() ->
-          unreleased.put(lease, new Span(recorded.index(), recorded.before().attempts()));
+          unreleased.put(lease, new Span(recorded));
       case ComponentEvent.LeaseGranted(Lease lease) -> recorded(lease.holder());
       case ComponentEvent.SharedLeaseReleased(Lease lease, var used) -> {
         unreleased.remove(lease);
         used.forEach(this::recorded);
       }
-      case ComponentEvent.LeaseExpired e -> end(e.lease(), recorded.index());
-      case ComponentEvent.LeaseVoided e -> end(e.lease(), recorded.index());
+      case ComponentEvent.LeaseExpired e -> end(e.lease());
+      case ComponentEvent.LeaseVoided e -> end(e.lease());
       default -> {}
     }
   }
 
   private void recorded(LeaseHolder holder) {
     unreleased.values().stream()
-        .filter(span -> span.to == Long.MAX_VALUE)
+        .filter(span -> span.isOpen)
         .forEach(span -> span.later.add(holder));
   }
 
-  private void end(Lease lease, long index) {
+  private void end(Lease lease) {
     Span span = unreleased.get(lease);
     if (span != null) {
-      span.to = index;
+      span.isOpen = false;
     }
+  }
+
+  private static boolean ends(Envelope event, Lease shared) {
+    return switch (History.Kind.INSTANCE.events().decode(event.payload())) {
+      case ComponentEvent.SharedLeaseReleased e -> e.lease().equals(shared);
+      case ComponentEvent.LeaseExpired e -> e.lease().equals(shared);
+      case ComponentEvent.LeaseVoided e -> e.lease().equals(shared);
+      default -> false;
+    };
+  }
+
+  /** The shared leases whose attempts may not all be found, since tasks have left the journal. */
+  List<Lease> incomplete(History history) {
+    return unreleased.entrySet().stream()
+        .filter(entry -> history.mayLackEventsAfter(entry.getValue().from))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Visits each of those that an attempt had by a time, once. */
@@ -71,7 +92,7 @@ final class UnrecordedLeases {
             history.feed(
                 History.Kind.TASK.prefix(),
                 span.from,
-                span.to,
+                history.indexAfter(span.grant, event -> ends(event, shared)),
                 event ->
                     TaskLeases.maybeShared(event).stream()
                         .filter(lease -> lease.mayBeUnder(shared))

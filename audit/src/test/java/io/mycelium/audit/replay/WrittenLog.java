@@ -6,6 +6,7 @@ import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.actors.node.Capacity;
 import io.mycelium.actors.node.NodeEvent;
@@ -156,9 +157,21 @@ public final class WrittenLog extends MemoryJournal {
   }
 
   public Lease grant(String component, String task) {
+    return grant(component, new LeaseHolder(new TaskId(task), 1));
+  }
+
+  Lease grant(String component, LeaseHolder holder) {
     long generation = generations.getOrDefault(component, 0L);
     Lease lease =
-        new Lease(new TaskId(task), 1, NODE, new ComponentId(component), VERSION, generation, 1, 1);
+        new Lease(
+            holder.task(),
+            holder.attempt(),
+            NODE,
+            new ComponentId(component),
+            VERSION,
+            generation,
+            1,
+            1);
     instance(component, new ComponentEvent.LeaseGranted(lease));
     return lease;
   }

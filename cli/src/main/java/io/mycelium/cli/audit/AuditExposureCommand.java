@@ -85,7 +85,9 @@ final class AuditExposureCommand extends QueryCommand {
         .gather(Gatherers.windowFixed(BATCH))
         .forEach(batch -> merge(answer, source.ask(new AuditQuery.Exposure(batch, at))));
     for (JsonNode row : Answers.items(answer)) {
-      Findings own = found.about(Answers.facts(row, ExposureFacts.class).libraries());
+      ExposureFacts stay = Answers.facts(row, ExposureFacts.class);
+      isDecided &= !stay.incomplete();
+      Findings own = found.about(stay.libraries());
       ObjectNode facts = Answers.editable(row).put("verdict", own.verdict().word());
       own.advisories().forEach(facts.putArray("advisories")::add);
     }
@@ -124,12 +126,14 @@ final class AuditExposureCommand extends QueryCommand {
       JsonNode answer, List<String> libraries, JsonNode undecided, List<Resource> unknown) {
     ArrayNode rows = answer.withArrayProperty("items").deepCopy();
     for (JsonNode row : rows) {
-      List<String> tasks = Answers.facts(row, ExposureFacts.class).tasks();
+      ExposureFacts stay = Answers.facts(row, ExposureFacts.class);
+      List<String> tasks = stay.tasks();
       Answers.editable(row)
           .put(
               "tasks",
               String.join(", ", tasks.subList(0, Math.min(SHOWN_TASKS, tasks.size())))
-                  + (tasks.size() > SHOWN_TASKS ? " and more; see -o json" : ""));
+                  + (tasks.size() > SHOWN_TASKS ? " and more; see -o json" : "")
+                  + (stay.incomplete() ? " (incomplete)" : ""));
     }
     List<String> columns =
         new ArrayList<>(

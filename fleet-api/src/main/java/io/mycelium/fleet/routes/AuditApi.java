@@ -403,7 +403,9 @@ public final class AuditApi {
       @Field("Left out while the stay lasts") @Nullable Instant to,
       @Field("How the stay ended, and whether that is proven") String end,
       long attempts,
-      List<String> tasks)
+      List<String> tasks,
+      @Field("Whether further items or steps may have used it; left out before 0.4.0")
+          boolean incomplete)
       implements ApiRecord {}
 
   /** The nodes that did not answer. */
