@@ -6,8 +6,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Checks an event log against the invariants that must hold under any faults.
@@ -16,12 +18,15 @@ import java.util.TreeSet;
  *   <li>The attempts of a task are 1, 2, 3, …, and each begins after the one before was lost.
  *   <li>A task has one outcome at most, of its last attempt, which was not lost before. A retry
  *       clears a failure or cancellation; otherwise only a log may follow.
- *   <li>A task runs under leases that were granted to that attempt, or under a shared one.
+ *   <li>A task runs under leases that were granted to that attempt, or under a shared one, which
+ *       records them unless it is lost.
  *   <li>The leases of one attempt are never alive on two nodes.
  *   <li>The generations of an instance and the incarnations of a node only grow.
  * </ul>
  */
 public final class History {
+  private static final long SHARED_ATTEMPT = Integer.MAX_VALUE;
+  private static final long NOT_LOST = Long.MAX_VALUE;
   private static final Set<String> OUTCOMES =
       Set.of("task.succeeded", "task.failed", "task.cancelled");
   private static final Set<String> AFTER_OUTCOME = Set.of("task.submitted", "task.log-kept");
@@ -40,12 +45,27 @@ public final class History {
   private final Map<String, Set<String>> alive = new HashMap<>();
   private final Set<String> granted = new HashSet<>();
 
-  /** The slots of the shared leases that have not recorded their attempts, by lease. */
-  private final Map<String, String> shared = new HashMap<>();
+  /** The shared leases that have not recorded their attempts, by key. */
+  private final Map<String, Share> shares = new HashMap<>();
+
+  /** The leases that tasks have run under and that an open shared lease must record, by key. */
+  private final Map<String, Unrecorded> unrecorded = new HashMap<>();
+
+  /** The last lease that each attempt has run under, by holder. */
+  private final Map<String, String> ran = new HashMap<>();
+
+  private long position;
+
+  /** A shared lease, and the position of its expiry or voiding. */
+  private record Share(String slot, long lostAt) {}
+
+  /** A lease, and the keys of the shared leases that it may have been granted under. */
+  private record Unrecorded(JsonNode lease, Set<String> shares) {}
 
   /** The state of one task at the current position in the log. */
   private static final class TaskSoFar {
     private long attempt;
+    private long placedAt;
     private boolean open;
     private String outcome = "";
   }
@@ -60,6 +80,7 @@ public final class History {
   }
 
   private void accept(LoggedEvent event) {
+    position++;
     if (event.type().startsWith("task.")) {
       task(event, tasks.computeIfAbsent(event.entity(), any -> new TaskSoFar()));
       return;
@@ -94,15 +115,17 @@ public final class History {
           tell(event, "begins attempt %d after %s".formatted(attempt, standing(task)));
         }
         task.attempt = attempt;
+        task.placedAt = position;
         task.open = true;
       }
       case "task.adoptable", "task.paused" -> requireCurrent(event, task);
       case "task.running", "task.rebound", "task.adopted" -> {
         requireCurrent(event, task);
         for (JsonNode lease : event.fields().path("leases")) {
-          if (!granted.contains(key(lease)) && !mayBeShared(lease)) {
-            tell(event, "runs under a lease that was never granted: " + lease);
+          if (!granted.contains(key(lease))) {
+            runsUnrecorded(event, lease, task);
           }
+          ran.put(holder(lease), key(lease));
         }
       }
       case "task.attempt-lost", "task.attempt-failed" -> {
@@ -131,9 +154,18 @@ public final class History {
     return "attempt %d is %s".formatted(task.attempt, task.open ? "open" : "lost");
   }
 
-  private boolean mayBeShared(JsonNode lease) {
-    return lease.path("task").asText().matches("(job|step)\\..*")
-        && shared.containsValue(slot(lease));
+  /** A shared lease that is lost may have granted leases only to attempts placed before that. */
+  private void runsUnrecorded(LoggedEvent event, JsonNode lease, TaskSoFar task) {
+    Map<String, Share> possible = new HashMap<>(shares);
+    possible.values().removeIf(is -> !is.slot().equals(slot(lease)) || is.lostAt() < task.placedAt);
+    if (possible.isEmpty() || !lease.path("task").asText().matches("(job|step)\\..*")) {
+      tell(event, "runs under a lease that was never granted: " + lease);
+      return;
+    }
+    requireOneNode(event, holder(lease), lease, ranUnder(lease));
+    if (possible.values().stream().allMatch(is -> is.lostAt() == NOT_LOST)) {
+      unrecorded.putIfAbsent(key(lease), new Unrecorded(lease, possible.keySet()));
+    }
   }
 
   private static String key(JsonNode lease) {
@@ -154,16 +186,39 @@ public final class History {
 
   private void grant(LoggedEvent event) {
     JsonNode lease = event.fields().path("lease");
-    granted.add(key(lease));
-    if (holder(lease).startsWith("fleet.shared-")) {
-      shared.put(key(lease), slot(lease));
+    if (lease.path("attempt").asLong() == SHARED_ATTEMPT) {
+      shares.put(key(lease), new Share(slot(lease), NOT_LOST));
     }
-    Set<String> leases = alive.computeIfAbsent(holder(lease), any -> new TreeSet<>());
-    leases.add(key(lease));
-    String here = " on " + lease.path("node").asText() + "/";
-    if (leases.stream().anyMatch(other -> !other.contains(here))) {
-      tell(event, "one attempt has leases on two nodes: " + leases);
-    }
+    recorded(lease, lease);
+    requireOneNode(event, holder(lease), lease, ranUnder(lease).filter(unrecorded::containsKey));
+    alive.computeIfAbsent(holder(lease), any -> new TreeSet<>()).add(key(lease));
+  }
+
+  /** An instance that knows an attempt no longer records other leases of it, or of earlier ones. */
+  private void recorded(JsonNode attempt, JsonNode onSlot) {
+    granted.add(holder(attempt) + " on " + slot(onSlot));
+    unrecorded
+        .values()
+        .removeIf(
+            is ->
+                is.lease().path("task").equals(attempt.path("task"))
+                    && is.lease().path("attempt").asLong() <= attempt.path("attempt").asLong()
+                    && is.lease().path("node").equals(onSlot.path("node"))
+                    && is.lease().path("component").equals(onSlot.path("component")));
+  }
+
+  private Stream<String> ranUnder(JsonNode attempt) {
+    return Optional.ofNullable(ran.get(holder(attempt))).stream();
+  }
+
+  private void requireOneNode(
+      LoggedEvent event, String holder, JsonNode onSlot, Stream<String> others) {
+    String here = " on " + onSlot.path("node").asText() + "/";
+    Stream.concat(alive.getOrDefault(holder, Set.of()).stream(), others)
+        .filter(other -> !other.contains(here))
+        .findFirst()
+        .ifPresent(
+            other -> tell(event, "one attempt has leases on two nodes: " + other + " and" + here));
   }
 
   private void end(LoggedEvent event) {
@@ -173,8 +228,22 @@ public final class History {
       tell(event, "ends a lease that is not active: " + key(lease));
     }
     if (event.type().equals("component.lease-shared")) {
-      shared.remove(key(lease));
-      event.fields().path("used").forEach(used -> granted.add(holder(used) + " on " + slot(lease)));
+      releaseShared(event, lease);
+    } else if (shares.replace(key(lease), new Share(slot(lease), position)) != null) {
+      unrecorded.values().removeIf(is -> is.shares().contains(key(lease)));
+    }
+  }
+
+  private void releaseShared(LoggedEvent event, JsonNode shared) {
+    shares.remove(key(shared));
+    for (JsonNode used : event.fields().path("used")) {
+      recorded(used, shared);
+      requireOneNode(event, holder(used), shared, ranUnder(used));
+    }
+    for (Unrecorded is : unrecorded.values()) {
+      if (is.shares().remove(key(shared)) && is.shares().isEmpty()) {
+        tell(event, "does not record a lease that a task has run under: " + is.lease());
+      }
     }
   }
 

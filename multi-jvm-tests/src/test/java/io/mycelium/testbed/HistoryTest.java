@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class HistoryTest {
-  private static final String TASK = "Task|t";
+  private static final String ITEM = "job.a.1";
+  private static final String TASK = "Task|" + ITEM;
 
   private final List<LoggedEvent> events = new ArrayList<>();
 
@@ -23,7 +25,12 @@ final class HistoryTest {
   }
 
   private static Map<String, Object> lease(long attempt, String node) {
-    return Map.of("task", "t", "attempt", attempt, "node", node, "component", "c", "generation", 1);
+    return leaseOf(ITEM, attempt, node);
+  }
+
+  private static Map<String, Object> leaseOf(String task, long attempt, String node) {
+    return Map.of(
+        "task", task, "attempt", attempt, "node", node, "component", "c", "generation", 1);
   }
 
   private HistoryTest lease(String type, long attempt, String node) {
@@ -36,6 +43,17 @@ final class HistoryTest {
   private HistoryTest runs(long attempt, String node) {
     return then(
         TASK, "task.running", Map.of("attempt", attempt, "leases", List.of(lease(attempt, node))));
+  }
+
+  private HistoryTest share(String type, int number, String node, String... used) {
+    return then(
+        "Component|" + node + "/c",
+        "component.lease-" + type,
+        Map.of(
+            "lease",
+            leaseOf("fleet.shared-" + number, Integer.MAX_VALUE, node),
+            "used",
+            Stream.of(used).map(task -> Map.of("task", task, "attempt", 1)).toList()));
   }
 
   private void assertWhole() {
@@ -106,6 +124,60 @@ final class HistoryTest {
   void run_underALeaseThatNobodyGranted_isSeen() {
     task("placed", 1).runs(1, "a");
     assertWrong("never granted");
+  }
+
+  @Test
+  void item_underASharedLease_isWholeBeforeAndAfterItsRecord() {
+    share("granted", 1, "a").task("placed", 1).runs(1, "a");
+    assertWhole();
+    share("shared", 1, "a", ITEM);
+    assertWhole();
+  }
+
+  @Test
+  void item_thatOutlastsASharedLease_isWhole() {
+    share("granted", 1, "a").task("placed", 1).runs(1, "a").lease("granted", 1, "a");
+    share("shared", 1, "a").lease("released", 1, "a");
+    assertWhole();
+  }
+
+  @Test
+  void item_thatASharedLeaseOmitsAtItsRelease_isSeen() {
+    share("granted", 1, "a").task("placed", 1).runs(1, "a").share("shared", 1, "a");
+    assertWrong("does not record");
+  }
+
+  @Test
+  void item_ofALostSharedLease_isNotRequiredOfTheNextOne() {
+    share("granted", 1, "a").share("granted", 2, "a").task("placed", 1).runs(1, "a");
+    share("shared", 2, "a").share("expired", 1, "a");
+    assertWhole();
+  }
+
+  @Test
+  void item_placedBeforeASharedLeaseIsLost_mayRunAfterwards() {
+    share("granted", 1, "a").task("placed", 1).share("expired", 1, "a").share("granted", 2, "a");
+    runs(1, "a").share("shared", 2, "a");
+    assertWhole();
+  }
+
+  @Test
+  void item_placedAfterASharedLeaseIsLost_isSeen() {
+    share("granted", 1, "a").share("voided", 1, "a").task("placed", 1).runs(1, "a");
+    assertWrong("never granted");
+  }
+
+  @Test
+  void item_underASharedLease_withALeaseOnAnotherNode_isSeen() {
+    share("granted", 1, "a").task("placed", 1).runs(1, "a").lease("granted", 1, "b");
+    assertWrong("leases on two nodes");
+  }
+
+  @Test
+  void item_thatTheSharedLeasesOfTwoNodesRecord_isSeen() {
+    share("granted", 1, "a").share("granted", 2, "b").task("placed", 1).runs(1, "a");
+    share("shared", 1, "a", ITEM).share("shared", 2, "b", ITEM);
+    assertWrong("leases on two nodes");
   }
 
   @Test
