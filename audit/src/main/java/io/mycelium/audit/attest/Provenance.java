@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -115,27 +114,29 @@ public record Provenance(
   public List<String> allGaps() {
     Set<String> all = new LinkedHashSet<>(gaps);
     Set<String> known = new HashSet<>(given.stream().map(Given::digest).toList());
-    boolean encrypted = false;
+    Set<String> made = new HashSet<>();
+    // The log has no digest of an encrypted result, so each explains one file by its name.
+    int encrypted = 0;
     for (Step step : steps) {
-      unexplained(step.inputs(), known, encrypted)
-          .ifPresent(
-              file ->
-                  all.add("the input '%s' of %s has no known origin".formatted(file, step.id())));
+      for (File file : step.inputs()) {
+        if (known.contains(file.digest())) {
+          continue;
+        }
+        if (encrypted == 0 || !("/" + file.name()).endsWith("/" + StdoutFile.NAME)) {
+          all.add("the input '%s' of %s has no known origin".formatted(file.name(), step.id()));
+          break;
+        }
+        known.add(file.digest());
+        encrypted--;
+      }
       known.addAll(step.outputs());
-      encrypted |= step.execution().erasable();
+      made.addAll(step.outputs());
+      encrypted += step.execution().erasable() ? 1 : 0;
     }
-    unexplained(subjects, known, encrypted)
-        .ifPresent(file -> all.add("no step is known to have made '%s'".formatted(file)));
+    subjects.stream()
+        .filter(file -> !made.contains(file.digest()))
+        .limit(1)
+        .forEach(file -> all.add("no step is known to have made '%s'".formatted(file.name())));
     return List.copyOf(all);
-  }
-
-  /** The log has no digest of an encrypted result, so only the name links such a file. */
-  private static Optional<String> unexplained(
-      List<File> files, Set<String> known, boolean encrypted) {
-    return files.stream()
-        .filter(file -> !known.contains(file.digest()))
-        .map(File::name)
-        .filter(name -> !(encrypted && ("/" + name).endsWith("/" + StdoutFile.NAME)))
-        .findFirst();
   }
 }

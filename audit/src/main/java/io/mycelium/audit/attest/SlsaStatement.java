@@ -7,6 +7,7 @@ import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 
@@ -30,7 +31,7 @@ final class SlsaStatement {
     history.subjects().forEach(file -> describe(subjects, file.name(), "sha256", file.digest()));
     statement.put("predicateType", history.allGaps().isEmpty() ? WHOLE : INCOMPLETE);
     ObjectNode predicate = statement.putObject("predicate");
-    define(predicate.putObject("buildDefinition"), history);
+    predicate.set("buildDefinition", definition(history));
     ObjectNode run = predicate.putObject("runDetails");
     run.putObject("builder").put("id", builder(trust));
     List<Provenance.Step> steps = history.steps();
@@ -45,15 +46,20 @@ final class SlsaStatement {
     return statement;
   }
 
-  private static void define(ObjectNode build, Provenance history) {
-    build.put("buildType", BUILD_TYPE);
+  private static ObjectNode definition(Provenance history) {
+    ObjectNode build = Json.MAPPER.createObjectNode().put("buildType", BUILD_TYPE);
     ArrayNode steps = build.putObject("externalParameters").putArray("steps");
     for (Provenance.Step step : history.steps()) {
       ObjectNode asked = steps.addObject().put("id", step.id());
       asked.put("operation", step.execution().operation());
       step.execution().releases().stream().limit(1).forEach(own -> asked.put("release", own));
-      if (step.arguments() != null) {
-        asked.set("arguments", Json.MAPPER.valueToTree(step.arguments()));
+      Provenance.Arguments given = step.arguments();
+      if (given != null && given.base64() != null) {
+        asked
+            .putObject("arguments")
+            .put("base64", Base64.getEncoder().encodeToString(given.base64()));
+      } else if (given != null) {
+        asked.putObject("arguments").put("text", given.text());
       }
     }
     ArrayNode used = build.putArray("resolvedDependencies");
@@ -64,6 +70,7 @@ final class SlsaStatement {
         describe(used, bundle.image(), "sha256", bundle.imageDigest());
       }
     }
+    return build;
   }
 
   private static void describe(ArrayNode resources, String name, String algorithm, String digest) {
@@ -100,6 +107,9 @@ final class SlsaStatement {
         || read.steps().stream().anyMatch(step -> step.execution() == null)
         || (type.equals(INCOMPLETE) && read.allGaps().isEmpty())) {
       throw new IllegalArgumentException("its statement lacks a part of the history");
+    }
+    if (!definition(read).equals(predicate.path("buildDefinition"))) {
+      throw new IllegalArgumentException("its buildDefinition differs from its history");
     }
     return read;
   }

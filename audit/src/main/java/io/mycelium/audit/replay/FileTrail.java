@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +35,7 @@ final class FileTrail {
   /** The files with the digits in each list, which many tasks may name. */
   private final Map<TaskFile, List<TaskFile>> listed = new HashMap<>();
 
+  private Consumer<Mention> onMade = _ -> {};
   private String digest = "";
 
   /** The role of a file in a task. */
@@ -92,10 +94,20 @@ final class FileTrail {
     return trail;
   }
 
-  /** The trail of those mentions of a whole digest that count; empty if there is none. */
+  /**
+   * The trail of those mentions of a whole digest that count; empty if there is none.
+   *
+   * @param onMade takes each mention by a maker, also several in one event
+   */
   static Optional<FileTrail> search(
-      History history, String digest, Runs runs, StoredLists lists, Predicate<Mention> counts) {
+      History history,
+      String digest,
+      Runs runs,
+      StoredLists lists,
+      Predicate<Mention> counts,
+      Consumer<Mention> onMade) {
     FileTrail trail = new FileTrail(digest, runs, lists, counts);
+    trail.onMade = onMade;
     trail.read(history, Instant.MAX);
     return Optional.of(trail).filter(it -> it.makers.count + it.passers.count + it.users.count > 0);
   }
@@ -134,13 +146,20 @@ final class FileTrail {
 
   private void read(Envelope envelope) {
     TaskEvent event = Kind.TASK.events().decode(envelope.payload());
-    mention(envelope, event, Role.INPUT, inputs(event)).ifPresent(users::add);
-    mention(envelope, event, Role.OUTPUT, outputs(event))
-        .or(() -> mention(envelope, event, Role.LOG, logs(event)))
-        .or(
-            () ->
-                mention(envelope, event, Role.RESULT, TracedTask.results(taskOf(envelope), event)))
-        .ifPresent(found -> (found.role() == Role.PASSED_ON ? passers : makers).add(found));
+    mentions(envelope, event, Role.INPUT, inputs(event)).limit(1).forEach(users::add);
+    List<Mention> found =
+        Stream.of(
+                mentions(envelope, event, Role.OUTPUT, outputs(event)),
+                mentions(envelope, event, Role.LOG, logs(event)),
+                mentions(envelope, event, Role.RESULT, TracedTask.results(taskOf(envelope), event)))
+            .flatMap(each -> each)
+            .toList();
+    if (!found.isEmpty() && found.getFirst().role() == Role.PASSED_ON) {
+      passers.add(found.getFirst());
+    } else if (!found.isEmpty()) {
+      makers.add(found.getFirst());
+      found.forEach(onMade);
+    }
   }
 
   private static String taskOf(Envelope envelope) {
@@ -162,11 +181,11 @@ final class FileTrail {
         : Stream.empty();
   }
 
-  private Optional<Mention> mention(
+  private Stream<Mention> mentions(
       Envelope envelope, TaskEvent event, Role role, List<TaskFile> files) {
     List<TaskFile> found = files.stream().flatMap(this::matching).toList();
     if (found.isEmpty()) {
-      return Optional.empty();
+      return Stream.empty();
     }
     digest = digest.isEmpty() ? found.getFirst().digest().hex() : digest;
     if (found.stream().anyMatch(file -> !file.digest().hex().equals(digest))) {
@@ -175,17 +194,14 @@ final class FileTrail {
     }
     String task = taskOf(envelope);
     Role its = role == Role.OUTPUT && runs.isRun(task) ? Role.PASSED_ON : role;
-    return Optional.of(new Mention(task, envelope, event, its, found.getFirst())).filter(counts);
+    List<Mention> all =
+        found.stream().map(file -> new Mention(task, envelope, event, its, file)).toList();
+    return counts.test(all.getFirst()) ? all.stream() : Stream.empty();
   }
 
   /** The first task that made the file, or else passed it on, or else had it as an input. */
   Mention origin() {
     return (makers.count > 0 ? makers : passers.count > 0 ? passers : users).first.getFirst();
-  }
-
-  /** The number of events in which a task made the file. */
-  long makers() {
-    return makers.count;
   }
 
   /** The file's whole digest. */

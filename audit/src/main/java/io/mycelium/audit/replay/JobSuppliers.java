@@ -66,8 +66,11 @@ final class JobSuppliers {
             });
     boolean all = !unread.isEmpty() && lineage.observer().allowsGuesses();
     submission(job.name())
+        .filter(row -> row.ordering() < job.index() || lineage.observer().allowsGuesses())
         .map(row -> (JobEvent.Submitted) JobActor.EVENTS.decode(row.envelope().payload()))
-        .ifPresent(first -> follow(job, first.plan(), named, all));
+        .ifPresentOrElse(
+            first -> follow(job, first.plan(), named, all),
+            () -> lineage.observer().gap("the log lacks the submission of job " + job.name()));
   }
 
   private void follow(Awaited job, JobPlan plan, Set<String> named, boolean all) {
@@ -78,6 +81,9 @@ final class JobSuppliers {
               .first(Kind.prefixOf(ItemPageActor.KEY) + page.digest().hex())
               .map(row -> ItemPageActor.EVENTS.decode(row.envelope().payload()).items())
               .orElse(List.of());
+      if (items.size() < page.items()) {
+        lineage.observer().gap("the log lacks items of job " + job.name());
+      }
       for (int i = 0; i < items.size(); i++) {
         if (all || named.contains(items.get(i).name())) {
           reach(job, plan, before + i, items.get(i));

@@ -159,7 +159,7 @@ public final class JournalAudit implements FleetAudit {
               yield why(key, time, chain.ofSetting(key), chain, notes);
             }
             case AuditQuery.WhyFile asked -> whyFile(history, asked, notes);
-            case AuditQuery.Attest asked -> attest(history, asked, notes);
+            case AuditQuery.Attest asked -> attest(history, asked);
             case AuditQuery.Libraries() -> exposure(history, notes).libraries();
             case AuditQuery.Exposure(List<String> purls, Instant time) -> {
               history.requireBegun(time);
@@ -275,11 +275,11 @@ public final class JournalAudit implements FleetAudit {
         trail.digest(), time, summary, chain.steps(), List.copyOf(notes), lineage);
   }
 
-  private Unsigned attest(History history, AuditQuery.Attest query, Set<String> notes) {
+  private Unsigned attest(History history, AuditQuery.Attest query) {
     ReleaseLog releases = PastReleases.at(history, known.get(), Instant.MAX).log();
     StoredLists lists = new StoredLists(beside.files());
-    Provenance found = new ResultHistory(history, query, releases, lists, notes).collect();
-    return new Unsigned(found, List.copyOf(notes));
+    Provenance found = new ResultHistory(history, query, releases, lists).collect();
+    return new Unsigned(found, List.of());
   }
 
   private Exposure exposure(History history, Set<String> notes) {

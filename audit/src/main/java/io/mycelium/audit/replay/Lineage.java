@@ -82,7 +82,7 @@ final class Lineage {
     default void gap(String reason) {}
 
     /** Whether this task counts as the maker of a given file. */
-    default boolean mayRead(TracedTask task) {
+    default boolean mayBeMaker(TracedTask task, String submitter, TaskFile file) {
       return true;
     }
 
@@ -205,17 +205,13 @@ final class Lineage {
       return;
     }
     if (history.isIdReused(envelope)) {
-      observer.gap(
-          "an uploaded file was made by a task whose id is in use again; --stop-at-uploads ends there");
       notes.add(
           "An earlier task with the id %s made '%s'; 'mycelium audit why file %s --all' goes on from there."
               .formatted(id, made.getFirst().name(), made.getFirst().digest().hex()));
       return;
     }
     TracedTask task = task(id);
-    if (!observer.mayRead(task)) {
-      return;
-    }
+    String submitter = giverOf(task).who();
     Set<String> received = new HashSet<>();
     lists
         .expand(task.inputs(0))
@@ -226,7 +222,8 @@ final class Lineage {
       if (task.precedes(item, index + 1)
           && !received.contains("0 " + file.digest())
           && !received.contains(item + " " + file.digest())
-          && given.isWanted(file.digest(), index)) {
+          && given.isWanted(file.digest(), index)
+          && observer.mayBeMaker(task, submitter, file)) {
         given.madeBy(file.digest(), task.nameOf(item), index);
         reach(task, item);
       }
@@ -284,6 +281,10 @@ final class Lineage {
   void follow(Awaited from, List<TaskFile> files) {
     if (from.isJob()) {
       jobs.follow(from, files);
+    } else if (!observer.allowsGuesses()
+        && !task(from.name()).isAbsent()
+        && !task(from.name()).precedes(0, from.index())) {
+      observer.gap("the id of the predecessor %s is in use again".formatted(from.name()));
     } else if (runs.isRun(from.name())) {
       inRun(from.name(), suppliers -> suppliers.outputs(files));
     } else {

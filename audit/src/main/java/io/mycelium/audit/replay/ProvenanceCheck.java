@@ -2,6 +2,7 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.audit.attest.Provenance;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.distribution.Digest;
@@ -10,6 +11,8 @@ import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.persistence.JournalReader;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -27,11 +31,16 @@ public final class ProvenanceCheck {
   private final Map<Long, Envelope> named = new HashMap<>();
   private final Set<Provenance.Bundle> bundles = new HashSet<>();
   private final StoredLists lists = new StoredLists(JournalAudit.Beside.NONE.files());
+  private final Map<String, TracedTask> tasks = new HashMap<>();
   private final ReleaseLog releases;
+  private final History log;
+  private final Runs runs;
   private int listed;
 
-  private ProvenanceCheck(ReleaseLog releases) {
+  private ProvenanceCheck(ReleaseLog releases, History log) {
     this.releases = releases;
+    this.log = log;
+    this.runs = new Runs(log, Instant.MAX);
   }
 
   /**
@@ -41,27 +50,39 @@ public final class ProvenanceCheck {
    * @throws AuditException at the first difference
    */
   public static int against(Provenance history, JournalReader log, PublicKeySet root) {
-    ProvenanceCheck check = new ProvenanceCheck(JournalAudit.releases(log, root));
+    ProvenanceCheck check =
+        new ProvenanceCheck(JournalAudit.releases(log, root), new History(log, null, _ -> {}));
     Set<Long> wanted =
         history.steps().stream()
             .flatMap(step -> step.events().stream())
             .map(Provenance.Event::index)
             .collect(Collectors.toSet());
-    new History(log, null, _ -> {})
-        .feed(
-            Kind.TASK.prefix(),
-            0,
-            (index, envelope) -> {
-              if (wanted.contains(index)) {
-                check.named.put(index, envelope);
-              }
-            });
-    history.steps().forEach(check::compare);
+    check.log.feed(
+        Kind.TASK.prefix(),
+        0,
+        (index, envelope) -> {
+          if (wanted.contains(index)) {
+            check.named.put(index, envelope);
+          }
+        });
+    boolean whole = history.allGaps().isEmpty();
+    history.steps().forEach(step -> check.compare(step, whole));
+    if (whole) {
+      var _ =
+          check.log.resolveIdsAt(check.events(history.steps().getLast()).lastEntry().getValue());
+      List<Provenance.Step> steps = history.steps().stream().map(check::withoutUploads).toList();
+      require(
+          new Provenance(List.of(), steps, List.of(), List.of(), List.of(), Map.of())
+              .allGaps()
+              .isEmpty(),
+          "the origin of the inputs",
+          "the proof, which lacks a step");
+    }
     require(check.bundles.equals(Set.copyOf(history.bundles())), "the releases", "the proof");
     return check.listed;
   }
 
-  private void compare(Provenance.Step step) {
+  private void compare(Provenance.Step step, boolean whole) {
     RecordedStep logged = new RecordedStep(events(step), step.execution().item());
     require(
         logged.execution().equals(step.execution())
@@ -76,8 +97,8 @@ public final class ProvenanceCheck {
     List<TaskFile> inputs = logged.inputs(lists);
     boolean inputsListed = inputs.stream().anyMatch(StoredLists::isList);
     boolean outputsListed = logged.outputs(lists).stream().anyMatch(StoredLists::isList);
-    // A proof states no inputs of an erased step.
-    boolean omitted = step.execution().erasable() && step.inputs().isEmpty();
+    // A proof states no inputs of an erased step, which is a gap.
+    boolean omitted = !whole && step.execution().erasable() && step.inputs().isEmpty();
     require(
         inputsListed
             || omitted
@@ -89,6 +110,40 @@ public final class ProvenanceCheck {
         "the outputs",
         step.id());
     listed += inputsListed || outputsListed || step.execution().erasable() ? 1 : 0;
+  }
+
+  /** The step with those inputs that, by the log, another step must have made. */
+  private Provenance.Step withoutUploads(Provenance.Step step) {
+    List<Provenance.File> inputs = new ArrayList<>();
+    for (Envelope envelope : events(step).values()) {
+      TaskEvent event = Kind.TASK.events().decode(envelope.payload());
+      Optional<String> supplier =
+          event instanceof TaskEvent.PredecessorSucceeded done
+              ? Optional.of(done.predecessor().value())
+              : Optional.of(step.execution().startedBy()).filter(runs::isRun);
+      supplier.ifPresent(
+          from ->
+              FileTrail.inputs(event).stream()
+                  .filter(
+                      file -> !StoredLists.isList(file) && !passesOn(from, file, new HashSet<>()))
+                  .forEach(file -> inputs.add(RecordedStep.named(file))));
+    }
+    return new Provenance.Step(
+        step.id(), step.name(), step.execution(), null, inputs, step.outputs(), step.events());
+  }
+
+  /**
+   * Whether a supplier is a run that has, or may have, only passed a file on from its submitter.
+   */
+  private boolean passesOn(String supplier, TaskFile file, Set<String> seen) {
+    if (!runs.isRun(supplier) || !seen.add(supplier)) {
+      return false;
+    }
+    TracedTask run =
+        tasks.computeIfAbsent(supplier, id -> new TracedTask(id, log, Instant.MAX, lists));
+    return run.given(0).stream()
+            .anyMatch(own -> StoredLists.isList(own) || own.digest().equals(file.digest()))
+        || run.awaited.keySet().stream().anyMatch(from -> passesOn(from.name(), file, seen));
   }
 
   private static boolean isEqual(Provenance.Arguments one, Provenance.@Nullable Arguments other) {

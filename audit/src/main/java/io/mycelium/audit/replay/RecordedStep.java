@@ -15,6 +15,7 @@ import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.Json;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -116,6 +117,18 @@ final class RecordedStep {
         .map(file -> file.digest().hex())
         .distinct()
         .toList();
+  }
+
+  /** A text that is equal for repetitions of the same work by one submitter. */
+  String work(StoredLists lists) {
+    Provenance.Execution ran = execution();
+    return Json.write(
+        Arrays.asList(
+            ran.submitter(),
+            ran.releases(),
+            ran.operation(),
+            arguments(),
+            inputs(lists).stream().map(RecordedStep::named).toList()));
   }
 
   static Provenance.File named(TaskFile file) {

@@ -43,7 +43,6 @@ final class ResultHistory implements Lineage.Observer {
   private final ReleaseLog releases;
   private final StoredLists lists;
   private final Runs runs;
-  private final Set<String> notes;
   private final Lineage lineage;
 
   /** The index of the last erasure that names each id. */
@@ -57,19 +56,17 @@ final class ResultHistory implements Lineage.Observer {
   private final Map<String, String> needed = new HashMap<>();
 
   private final Map<String, Provenance.Given> given = new TreeMap<>();
+
+  /** The distinct work that has made the asked file. */
+  private final Set<String> makers = new HashSet<>();
+
   private long bytes;
 
-  ResultHistory(
-      History history,
-      AuditQuery.Attest query,
-      ReleaseLog releases,
-      StoredLists lists,
-      Set<String> notes) {
+  ResultHistory(History history, AuditQuery.Attest query, ReleaseLog releases, StoredLists lists) {
     this.history = history;
     this.query = query;
     this.releases = releases;
     this.lists = lists;
-    this.notes = notes;
     this.runs = new Runs(history, END);
     this.lineage = new Lineage(history, END, runs, lists, new HashSet<>()).observedBy(this);
     history.chain(
@@ -99,16 +96,13 @@ final class ResultHistory implements Lineage.Observer {
 
   private List<Provenance.File> ofFile() {
     FileTrail trail =
-        FileTrail.search(history, query.name(), runs, lists, this::counts)
+        FileTrail.search(history, query.name(), runs, lists, this::counts, this::addMaker)
             .orElseThrow(this::unmade);
     FileTrail.Mention origin = trail.origin();
     var _ = history.resolveIdsAt(origin.envelope());
-    if (trail.makers() > 1) {
-      notes.add(
-          "Several tasks made this content, and this is the history of the first; 'mycelium audit attest task ID' takes another.");
-    }
     String name = origin.file().name();
     int item = lineage.task(origin.task()).itemOf(origin.file());
+    requireKnownOutcome(lineage.task(origin.task()), item);
     TaskFile file =
         TaskFile.of(
             name.substring(item == 0 ? 0 : Batch.filePrefix(item).length()),
@@ -131,6 +125,33 @@ final class ResultHistory implements Lineage.Observer {
                 && mention.event() instanceof TaskEvent.Succeeded))
         && (query.asker().components().isEmpty()
             || mayRead(new TracedTask(mention.task(), history, END, lists)));
+  }
+
+  /** Refuses a second maker unless it repeats the first: the asker may mean either. */
+  private void addMaker(FileTrail.Mention made) {
+    TracedTask task = new TracedTask(made.task(), history, END, lists);
+    int item = Batch.numberOf(made.file());
+    boolean unknown = task.isAbsent() || task.isErasable() || history.isIdReused(made.envelope());
+    makers.add(
+        unknown
+            ? made.envelope().digest() + " " + item
+            : new RecordedStep(events(task), task.itemOf(made.file())).work(lists));
+    if (makers.size() > 1) {
+      throw new AuditException(
+          Outcome.Reason.INVALID,
+          "several tasks or items made a file with the digest %s; name yours with 'mycelium audit attest task ID' or 'mycelium audit attest run ID'"
+              .formatted(query.name()));
+    }
+  }
+
+  /** A batch keeps the files of a failed item, and only its result says which have failed. */
+  private static void requireKnownOutcome(TracedTask task, int item) {
+    if (item > 0 && task.isErasable()) {
+      throw new AuditException(
+          Outcome.Reason.INVALID,
+          "the result of an erasable batch is encrypted, so it does not show whether %s has succeeded; attest a task that ran after the job, or run the job without --batch"
+              .formatted(task.nameOf(item)));
+    }
   }
 
   private AuditException unmade() {
@@ -161,6 +182,7 @@ final class ResultHistory implements Lineage.Observer {
         !id.equals(asked) && TaskOrigin.claimedBy(new TaskId(asked)) instanceof TaskOrigin.Item own
             ? own.first() + 1
             : 0;
+    requireKnownOutcome(task, item);
     NavigableMap<Long, Envelope> events = events(task);
     RecordedStep step = new RecordedStep(events, item);
     if (!step.execution().succeeded()) {
@@ -197,8 +219,7 @@ final class ResultHistory implements Lineage.Observer {
   }
 
   /** A run holds the results of other components, so a limited token reads only its own. */
-  @Override
-  public boolean mayRead(TracedTask task) {
+  private boolean mayRead(TracedTask task) {
     Principal asker = query.asker();
     return asker.components().isEmpty()
         || (!task.isAbsent()
@@ -281,6 +302,13 @@ final class ResultHistory implements Lineage.Observer {
       given.putIfAbsent(digest, new Provenance.Given(name, digest, who));
     }
     return name != null && query.beyondUploads();
+  }
+
+  /** Anybody may have made a trivial file, so only the giver's own work counts. */
+  @Override
+  public boolean mayBeMaker(TracedTask task, String submitter, TaskFile file) {
+    Provenance.Given upload = given.get(file.digest().hex());
+    return upload != null && upload.by().equals(submitter) && mayRead(task);
   }
 
   @Override

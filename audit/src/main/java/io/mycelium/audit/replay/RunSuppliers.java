@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ final class RunSuppliers {
     private final List<String> needs;
     private final Map<String, List<String>> items = new LinkedHashMap<>();
     private final Set<TaskFile> followedLists = new HashSet<>();
-    private @Nullable Map<Digest, String> makers;
+    private @Nullable Map<Digest, List<Maker>> makers;
     private boolean isTaken;
 
     Step(StepsRecorded.Step step) {
@@ -53,6 +54,9 @@ final class RunSuppliers {
   }
 
   private record Place(Step step, String item) {}
+
+  /** A task that has passed a file on as {@code ITEM/FILE}. */
+  private record Maker(Step step, String task, String name) {}
 
   /** An input of the run; {@code from} is null for one of its submission. */
   private record Input(@Nullable Awaited from, TaskFile file) {}
@@ -145,7 +149,7 @@ final class RunSuppliers {
       return;
     }
     TracedTask.Key key = TracedTask.Key.of(file);
-    boolean isInput = takeInput(use, key);
+    boolean isInput = takeInput(use, file);
     if (takeNamed(use, file, task -> task.passedOn().contains(key)) || isInput) {
       return;
     }
@@ -207,24 +211,58 @@ final class RunSuppliers {
 
   /** Takes a task of a needed step that has made the content, if the names don't lead to one. */
   private boolean takeEqual(Use use, TaskFile file) {
-    for (Step step : use.needs()) {
-      String maker = makers(step).get(file.digest());
-      Optional<TracedTask> task =
-          maker == null ? Optional.empty() : earlier(use, List.of(maker), _ -> true);
-      if (task.isPresent()) {
-        take(use, step, task.get());
-        return true;
-      }
-    }
-    return false;
+    Stream<Maker> makers =
+        use.needs().stream()
+            .flatMap(step -> makers(step).getOrDefault(file.digest(), List.of()).stream())
+            .filter(maker -> lineage.task(maker.task()).precedes(0, use.index()))
+            .distinct();
+    List<Maker> found = (lineage.observer().allowsGuesses() ? makers.limit(1) : makers).toList();
+    meant(use, file, found, Maker::name)
+        .forEach(maker -> take(use, maker.step(), lineage.task(maker.task())));
+    return !found.isEmpty();
   }
 
-  private Map<Digest, String> makers(Step step) {
+  /** Of suppliers of equal content, the one whose whole name fits; else none, and a gap. */
+  private <T> List<T> meant(Use use, TaskFile file, List<T> all, Function<T, String> name) {
+    if (all.size() <= 1 || lineage.observer().allowsGuesses()) {
+      return all;
+    }
+    List<T> named =
+        all.stream().filter(each -> fits(name.apply(each), use.item(), file.name())).toList();
+    if (named.size() == 1) {
+      return named;
+    }
+    lineage
+        .observer()
+        .gap(
+            "the input '%s' of %s has several possible origins".formatted(file.name(), use.task()));
+    return List.of();
+  }
+
+  /** A step gets a file under its whole name, below the folder of its item, or as its item. */
+  private static boolean fits(String supplied, String item, String name) {
+    return endsWith(name, supplied)
+        || (!item.isEmpty() && endsWith(supplied, item + "/" + name))
+        || (!name.contains("/") && endsWith(item, name) && endsWith(supplied, item));
+  }
+
+  private static boolean endsWith(String path, String end) {
+    return ("/" + path).endsWith("/" + end);
+  }
+
+  private Map<Digest, List<Maker>> makers(Step step) {
     if (step.makers == null) {
-      Map<Digest, String> makers = new HashMap<>();
-      for (String task : step.items.values().stream().flatMap(List::stream).toList()) {
-        if (lineage.fits(makers.size())) {
-          lineage.task(task).passedOn().forEach(file -> makers.putIfAbsent(file.digest(), task));
+      Map<Digest, List<Maker>> makers = new HashMap<>();
+      for (Map.Entry<String, List<String>> item : step.items.entrySet()) {
+        String folder = item.getKey().isEmpty() ? "" : item.getKey() + "/";
+        for (String task : item.getValue()) {
+          if (lineage.fits(makers.size())) {
+            for (TracedTask.Key file : lineage.task(task).passedOn()) {
+              makers
+                  .computeIfAbsent(file.digest(), _ -> new ArrayList<>(1))
+                  .add(new Maker(step, task, folder + file.name()));
+            }
+          }
         }
       }
       step.makers = makers;
@@ -250,14 +288,19 @@ final class RunSuppliers {
     lineage.reach(task, 0);
   }
 
-  private boolean takeInput(Use use, TracedTask.Key key) {
-    List<Input> files = inputs.get(key);
+  private boolean takeInput(Use use, TaskFile file) {
+    List<Input> files = inputs.get(TracedTask.Key.of(file));
     if (files == null) {
       return false;
     }
     use.sources().add(OF_RUN);
-    files.forEach(this::take);
-    files.clear();
+    // Equal files of the submission have one origin.
+    if (lineage.observer().allowsGuesses() || files.stream().allMatch(is -> is.from() == null)) {
+      files.forEach(this::take);
+      files.clear();
+    } else {
+      meant(use, file, files, input -> input.file().name()).forEach(this::take);
+    }
     return true;
   }
 

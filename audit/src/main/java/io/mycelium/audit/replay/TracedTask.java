@@ -139,6 +139,10 @@ final class TracedTask {
     return release.split("@", 2)[0];
   }
 
+  boolean isErasable() {
+    return erasable;
+  }
+
   boolean isAbsent() {
     return submitted == 0;
   }

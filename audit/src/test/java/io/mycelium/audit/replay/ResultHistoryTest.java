@@ -10,10 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.job.ItemPage;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
@@ -186,6 +190,7 @@ final class ResultHistoryTest {
 
     log.plain("split", List.of(), List.of(PART));
     assertThat(ofFile(TOTAL).allGaps()).contains("the input 'part' of sum has no known origin");
+    assertThat(ids(ofFile(TOTAL))).containsExactly("sum");
   }
 
   @Test
@@ -278,6 +283,170 @@ final class ResultHistoryTest {
             });
   }
 
+  @Test
+  void check_ofAGivenSubjectOrADroppedStep_fails() {
+    pipeline(false);
+    log.plain("split", List.of(), List.of(PART));
+    after("sum", "split", List.of(PART));
+
+    for (Provenance whole : List.of(ofTask("sum"), ofTask("count-p1-r1"))) {
+      Provenance.Step last = whole.steps().getLast();
+      assertThat(stating(whole, last, new Provenance.File("x", "0".repeat(64))).allGaps())
+          .contains("no step is known to have made 'x'");
+      assertThatThrownBy(
+              () -> check(stating(whole, last, last.inputs().getFirst(), whole.subjects())))
+          .hasMessageContaining("the origin of the inputs");
+    }
+  }
+
+  @Test
+  void check_ofAnUploadThatARunHasPassedOn_agrees() {
+    pipeline(false);
+    log.submit("r2", ADA, body("run", List.of(PART), Scheduling.NONE));
+    log.mark("r2", "count", List.of(), new StepsRecorded.Item("p1", "count-p1-r1", "reused"));
+    log.succeed("r2", "", List.of(PART));
+    after("sum", "r2", List.of(PART));
+
+    assertThat(ofTask("sum").allGaps()).isEmpty();
+    assertThat(check(ofTask("sum"))).isZero();
+  }
+
+  @Test
+  void itemOfAnErasableBatch_isRefused() {
+    batch(true, "cipher", List.of(file("#2/total", "the total")));
+
+    assertThatThrownBy(() -> ofTask("job.j.2")).hasMessageContaining("whether job.j.2 has succ");
+    assertThatThrownBy(() -> ofFile(TOTAL)).hasMessageContaining("whether job.j.2 has succ");
+  }
+
+  @Test
+  void content_ofDifferentWork_isRefused_butNotOfARepetition() {
+    List<Batch.Outcome> equal =
+        List.of(new Batch.Outcome(1, bytes("5"), null), new Batch.Outcome(2, bytes("5"), null));
+    batch(false, new String(Batch.json(equal), UTF_8), List.of());
+    for (String id : List.of("first", "again")) {
+      log.submit(id, ADA, body("sum", List.of(BOOK), Scheduling.NONE));
+      log.succeed(id, "", List.of(TOTAL));
+    }
+
+    assertThat(ids(ofFile(TOTAL))).containsExactly("first");
+    assertThatThrownBy(() -> ofFile(file("stdout", "5"))).hasMessageContaining("attest task ID");
+    log.plain("other", List.of(BOOK), List.of(TOTAL));
+    assertThatThrownBy(() -> ofFile(TOTAL)).hasMessageContaining("attest task ID");
+  }
+
+  @Test
+  void upload_leadsToNoTaskOfAnotherSubmitter() {
+    log.plain("own", List.of(), List.of(BOOK));
+    log.submit("foreign", Cause.of("bob", "submit"), body("copy", List.of(), Scheduling.NONE));
+    log.succeed("foreign", "", List.of(BOOK));
+    log.plain("sum", List.of(BOOK), List.of(TOTAL));
+
+    assertThat(ids(ofTask("sum"))).containsExactly("own", "sum");
+  }
+
+  @Test
+  void equalInputsOfARun_areToldApartByTheirWholeNames_orAreAGap() {
+    log.submit("r", ADA, body("run", List.of(), awaiting("a", "b")));
+    for (String id : List.of("a", "b")) {
+      log.plain(id, List.of(), List.of(PART));
+      List<TaskFile> files = List.of(file(id + "/part", "a part"));
+      log.task("r", ADA, new TaskEvent.PredecessorSucceeded(new TaskId(id), files));
+    }
+
+    assertThat(ids(ofStep("all", "", "b/part"))).containsExactly("b", "all--r");
+    assertThat(ids(ofStep("each", "b", "part"))).containsExactly("b", "each-b-r");
+    Provenance unclear = ofStep("any", "", "part");
+    assertThat(ids(unclear)).containsExactly("any--r");
+    assertThat(unclear.gaps()).anyMatch(gap -> gap.contains("several possible origins"));
+  }
+
+  @Test
+  void equalOutputsOfItems_thatNoNameTellsApart_areAGap() {
+    log.submit("r", ADA, body("run", List.of(), Scheduling.NONE));
+    for (String item : List.of("a", "b")) {
+      log.step("r", "split", List.of(), item, List.of());
+      log.succeed("split-" + item + "-r", "", List.of(PART));
+    }
+
+    Provenance unclear = ofStep("any", "", "part");
+    assertThat(ids(unclear)).containsExactly("any--r");
+    assertThat(unclear.gaps()).anyMatch(gap -> gap.contains("several possible origins"));
+  }
+
+  @Test
+  void job_withoutItsSubmissionOrItsItems_isAGap() {
+    JobPlan.Page lost = new JobPlan.Page(PART.digest(), 1, 1);
+    JobPlan plan = new JobPlan(body("count", List.of(), Scheduling.NONE), List.of(lost), 4);
+    log.job(
+        "pageless",
+        new JobEvent.Submitted(plan, new Submitter("ada", "ADMIN", ""), FileJournal.NOW));
+
+    for (String job : List.of("lost", "pageless")) {
+      log.submit(
+          job,
+          ADA,
+          body(
+              "sum",
+              List.of(),
+              new Scheduling(0, 0, null, List.of(), 0, List.of(), null, job, null)));
+      List<TaskFile> files = List.of(file("a/stdout", "5"));
+      log.task(job, ADA, new TaskEvent.PredecessorSucceeded(TaskOrigin.OfJob.idOf(job), files));
+      log.succeed(job, "", List.of(TOTAL));
+
+      assertThat(ofTask(job).gaps()).anyMatch(gap -> gap.matches("the log lacks .* job " + job));
+    }
+  }
+
+  @Test
+  void erasableStep_explainsOnlyOneStandardOutput() {
+    submit("private", ADA, body("copy", List.of(), Scheduling.NONE), bytes("cipher"), true);
+    log.succeed("private", "cipher", List.of());
+    after("one", "private", List.of(file("stdout", "5")));
+    after("two", "private", List.of(file("stdout", "5"), file("b/stdout", "6")));
+
+    assertThat(ofTask("one").allGaps()).isEmpty();
+    assertThat(check(ofTask("one"))).isOne();
+    assertThat(ofTask("two").allGaps())
+        .containsExactly("the input 'b/stdout' of two has no known origin");
+  }
+
+  /** The history with one step, and a file as its subject that it states as given. */
+  private static Provenance stating(Provenance whole, Provenance.Step step, Provenance.File given) {
+    return stating(whole, step, given, List.of(given));
+  }
+
+  private static Provenance stating(
+      Provenance whole,
+      Provenance.Step step,
+      Provenance.File file,
+      List<Provenance.File> subjects) {
+    var given = List.of(new Provenance.Given(file.name(), file.digest(), "ada"));
+    return new Provenance(subjects, List.of(step), given, whole.bundles(), List.of(), Map.of());
+  }
+
+  /** A step of the run r that reads the content of {@link #PART} under a name. */
+  private Provenance ofStep(String step, String item, String name) {
+    log.step("r", step, List.of("split"), item, List.of(file(name, "a part")));
+    log.succeed(step + "-" + item + "-r", "", List.of(TOTAL));
+    return ofTask(step + "-" + item + "-r");
+  }
+
+  /** The job j, whose two items have different arguments and share a batch. */
+  private void batch(boolean erasable, String result, List<TaskFile> outputs) {
+    Scheduling batched = new Scheduling(0, 0, null, List.of(), 0, List.of(), 2);
+    var items = Stream.of("a", "b").map(name -> new ItemPage.Item(name, null, List.of()));
+    var _ = log.job("j", batched, null, items.toList());
+    var members = List.of(new Batch.Member(1, bytes("a")), new Batch.Member(2, bytes("b")));
+    byte[] input = Batch.json(new Batch("", 1, new byte[0], members));
+    submit("job.j.1-2", ADA.withCommand("job"), body("count", List.of(), batched), input, erasable);
+    log.succeed("job.j.1-2", result, outputs);
+  }
+
+  private static Scheduling awaiting(String... tasks) {
+    return new Scheduling(0, 0, null, Stream.of(tasks).map(TaskId::new).toList(), 0, List.of());
+  }
+
   /** The run r1: split, a count for each of two parts, and a sum of the second count. */
   private void pipeline(boolean listed) {
     List<TaskFile> parts = List.of(file("p0", "p0"), file("p1", "p1"));
@@ -296,8 +465,7 @@ final class ResultHistoryTest {
 
   private void after(String id, String predecessor, List<TaskFile> files) {
     TaskId awaited = new TaskId(predecessor);
-    log.submit(
-        id, ADA, body(id, List.of(), new Scheduling(0, 0, null, List.of(awaited), 0, List.of())));
+    log.submit(id, ADA, body(id, List.of(), awaiting(predecessor)));
     log.task(id, ADA, new TaskEvent.PredecessorSucceeded(awaited, files));
     log.succeed(id, "", List.of(TOTAL));
   }

@@ -8,7 +8,6 @@ import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
@@ -18,6 +17,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -63,17 +63,7 @@ final class AuditAttestCommand extends FleetCommand {
     JsonNode answer = AuditSource.follow(fleet.client(), AuditSource.call(query), err());
     byte[] bytes = (Json.write(answer.path("proof")) + "\n").getBytes(UTF_8);
     Attestation proof = ProofReport.read("the node's answer", new ByteArrayInputStream(bytes));
-    try {
-      AtomicFile.replaceShared(
-          target,
-          draft -> {
-            Files.write(draft, bytes);
-            DurableFile.force(draft);
-          });
-    } catch (IOException e) {
-      throw new RefusedException(
-          "%s was not written: %s".formatted(target, RefusedException.reason(e)), e);
-    }
+    write(target, bytes);
     answer.path("notes").forEach(note -> note("note: " + TerminalText.line(note.asText())));
     FleetTrust trust = proof.trust();
     String fingerprint =
@@ -85,6 +75,16 @@ final class AuditAttestCommand extends FleetCommand {
             this,
             "wrote %s, %d KiB".formatted(target, Math.ceilDiv(bytes.length, 1024)),
             List.of("Send this by another way, for 'mycelium audit verify': " + fingerprint));
+  }
+
+  /** Refuses a file that somebody has created meanwhile. */
+  static void write(Path target, byte[] bytes) {
+    try {
+      DurableFile.force(Files.write(target, bytes, StandardOpenOption.CREATE_NEW));
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s was not written: %s".formatted(target, RefusedException.reason(e)), e);
+    }
   }
 
   private AuditQuery query() {

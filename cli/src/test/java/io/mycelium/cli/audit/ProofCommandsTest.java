@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -187,6 +188,41 @@ final class ProofCommandsTest {
       assertThat(said).startsWith("INCOMPLETE").contains("gap: ").doesNotContain("verified");
       assertThat(payload(OURS.sign(history))).doesNotContain("slsa.dev");
     }
+  }
+
+  @Test
+  void buildDefinition_thatDiffersFromTheHistory_isRefused() throws IOException {
+    byte[] payload = payload(whole).replaceFirst("a=1", "a=2").getBytes(UTF_8);
+    String start = "DSSEv1 28 application/vnd.in-toto+json " + payload.length + " ";
+    byte[] signature =
+        OURS.key().signer().sign((start + new String(payload, UTF_8)).getBytes(UTF_8));
+    ObjectNode envelope = (ObjectNode) Json.literal(whole);
+    envelope.put("payload", payload).withObject("/signatures/0").put("sig", signature);
+
+    assertRefused(envelope.toString(), "its buildDefinition differs from its history");
+  }
+
+  @Test
+  void arguments_emptyBinaryOrLeftOut_verify() throws IOException {
+    Provenance all = history(List.of(), "");
+    Provenance.Step one = all.steps().getFirst();
+    for (Provenance.Arguments arguments :
+        Arrays.asList(one.arguments(), new Provenance.Arguments(null, new byte[] {-1}), null)) {
+      var first =
+          new Provenance.Step(
+              one.id(), "", one.execution(), arguments, List.of(), one.outputs(), one.events());
+      var steps = List.of(first, all.steps().getLast());
+      var history =
+          new Provenance(all.subjects(), steps, List.of(), all.bundles(), List.of(), Map.of());
+      assertThat(verify(OURS.sign(history))).as(said).isZero();
+    }
+  }
+
+  @Test
+  void out_thatWasCreatedDuringTheSearch_isKept() {
+    assertThatThrownBy(() -> AuditAttestCommand.write(subject, whole.getBytes(UTF_8)))
+        .hasMessageContaining("was not written");
+    assertThat(subject).hasContent(RESULT);
   }
 
   @Test

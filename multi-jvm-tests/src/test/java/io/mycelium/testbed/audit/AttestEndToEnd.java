@@ -105,6 +105,10 @@ final class AttestEndToEnd {
         .contains("job.notes.2", "mine");
     assertThat(statement("item.proof"))
         .doesNotContain("foreign", Digest.of(Files.readAllBytes(file("notes/foreign"))).hex());
+
+    done("task submit --id joined --component books --operation count --after-job notes --wait");
+    assertThat(done("audit attest task joined --out WORK/joined.proof"))
+        .contains("job.notes.1", "job.notes.2");
   }
 
   private void limitedTokens() {
@@ -128,7 +132,10 @@ final class AttestEndToEnd {
         () -> done("config get tasks.erasable --node node-1").contains("in force"));
     done("run books upper patient=Lovelace --id private --file WORK/private");
     done("task submit --id after --component books --operation upper --after private --wait");
+    done("run books count --id printed --file WORK/private");
+    done("task submit --id reads --component books --operation upper --after printed --wait");
     done("config unset tasks.erasable");
+    assertThat(done("audit attest task reads --out WORK/reads.proof")).contains("printed");
 
     assertThat(done("audit attest task after --out WORK/erasable.proof"))
         .contains("since they are erasable");
@@ -164,7 +171,8 @@ final class AttestEndToEnd {
     assertThat(done("audit attest run second --out WORK/sealed-run.proof")).contains("in first");
     done("audit export WORK/log");
     done("down");
-    for (String proof : List.of("total", "sealed", "sealed-run", "item", "erasable")) {
+    for (String proof :
+        List.of("total", "sealed", "sealed-run", "item", "joined", "reads", "erasable")) {
       assertThat(
               done(
                   "audit verify WORK/%s.proof --log WORK/log --releases WORK/log".formatted(proof)
