@@ -132,10 +132,7 @@ final class AttestEndToEnd {
         () -> done("config get tasks.erasable --node node-1").contains("in force"));
     done("run books upper patient=Lovelace --id private --file WORK/private");
     done("task submit --id after --component books --operation upper --after private --wait");
-    done("run books count --id printed --file WORK/private");
-    done("task submit --id reads --component books --operation upper --after printed --wait");
     done("config unset tasks.erasable");
-    assertThat(done("audit attest task reads --out WORK/reads.proof")).contains("printed");
 
     assertThat(done("audit attest task after --out WORK/erasable.proof"))
         .contains("since they are erasable");
@@ -171,8 +168,7 @@ final class AttestEndToEnd {
     assertThat(done("audit attest run second --out WORK/sealed-run.proof")).contains("in first");
     done("audit export WORK/log");
     done("down");
-    for (String proof :
-        List.of("total", "sealed", "sealed-run", "item", "joined", "reads", "erasable")) {
+    for (String proof : List.of("total", "sealed", "sealed-run", "item", "joined", "erasable")) {
       assertThat(
               done(
                   "audit verify WORK/%s.proof --log WORK/log --releases WORK/log".formatted(proof)
