@@ -89,7 +89,7 @@ public final class SignedLog {
     return now;
   }
 
-  CheckpointSigner signer() {
+  public CheckpointSigner signer() {
     return signer;
   }
 

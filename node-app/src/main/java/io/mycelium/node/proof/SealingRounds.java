@@ -97,6 +97,8 @@ final class SealingRounds {
     if (ports.nanos().getAsLong() - dueNanos < 0 && !waitHasEnded && !isSwitched) {
       return;
     }
+    // A switch ends the earlier pause, also if no event is old enough yet.
+    pause(Duration.ZERO);
     isOn = !retention.isZero();
     awaited = List.of();
     Duration grace = isOn ? Collections.min(List.of(retention, MAX_GRACE)) : MAX_GRACE;

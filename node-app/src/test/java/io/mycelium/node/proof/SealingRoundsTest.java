@@ -50,6 +50,14 @@ final class SealingRoundsTest {
 
   @BeforeEach
   void start(@TempDir Path journal, @TempDir Path node) throws IOException {
+    open(journal, node);
+    for (String task : List.of("a", "b", "c")) {
+      log.run(task);
+    }
+    log.seal(LogSealer.FILE_BYTES);
+  }
+
+  private void open(Path journal, Path node) throws IOException {
     h2 = new H2Log(journal);
     log = new SignedLog(h2.store(), node);
     Path archive = node.resolve("archive");
@@ -93,10 +101,6 @@ final class SealingRoundsTest {
                 log::now,
                 () -> nanos),
             LogSealer.FILE_BYTES);
-    for (String task : List.of("a", "b", "c")) {
-      log.run(task);
-    }
-    log.seal(LogSealer.FILE_BYTES);
   }
 
   @AfterEach
@@ -241,6 +245,25 @@ final class SealingRoundsTest {
 
     assertThat(file()).exists();
     assertThat(tasks()).hasSize(3);
+  }
+
+  @Test
+  void retention_setBeforeAnyEventIsOld_sealsAsSoonAsOneIs(
+      @TempDir Path journal, @TempDir Path node) throws IOException {
+    h2.close();
+    open(journal, node);
+    settings = new RetentionSettings(Duration.ZERO, settings.folder());
+    rounds.round();
+    settings = new RetentionSettings(Duration.ofSeconds(10), settings.folder());
+    rounds.round();
+
+    for (int task = 0; task < 10; task++) {
+      log.run("later-" + task);
+      log.signer().sign();
+    }
+    rounds.round();
+
+    assertThat(log.proof().seals().current().seals()).hasSize(1);
   }
 
   @Test
