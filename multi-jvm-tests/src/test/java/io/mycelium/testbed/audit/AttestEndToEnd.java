@@ -105,6 +105,10 @@ final class AttestEndToEnd {
         .contains("job.notes.2", "mine");
     assertThat(statement("item.proof"))
         .doesNotContain("foreign", Digest.of(Files.readAllBytes(file("notes/foreign"))).hex());
+
+    done("task submit --id joined --component books --operation count --after-job notes --wait");
+    assertThat(done("audit attest task joined --out WORK/joined.proof"))
+        .contains("job.notes.1", "job.notes.2");
   }
 
   private void limitedTokens() {
@@ -164,7 +168,7 @@ final class AttestEndToEnd {
     assertThat(done("audit attest run second --out WORK/sealed-run.proof")).contains("in first");
     done("audit export WORK/log");
     done("down");
-    for (String proof : List.of("total", "sealed", "sealed-run", "item", "erasable")) {
+    for (String proof : List.of("total", "sealed", "sealed-run", "item", "joined", "erasable")) {
       assertThat(
               done(
                   "audit verify WORK/%s.proof --log WORK/log --releases WORK/log".formatted(proof)
