@@ -251,6 +251,7 @@ final class SealingRoundsTest {
   void retention_setBeforeAnyEventIsOld_sealsAsSoonAsOneIs(
       @TempDir Path journal, @TempDir Path node) throws IOException {
     h2.close();
+    Files.createDirectory(node.resolve("archive"));
     open(journal, node);
     settings = new RetentionSettings(Duration.ZERO, settings.folder());
     rounds.round();
