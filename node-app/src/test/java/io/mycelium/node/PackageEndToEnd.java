@@ -146,14 +146,16 @@ final class PackageEndToEnd {
   @Test
   void relativePath_inAFolderThatCanNotBeListed_staysInThatFolder() throws Exception {
     Path box = Files.createDirectory(temp.resolve("box"));
-    Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("-wx-wx-wx"));
+    Path keys = Files.createDirectory(box.resolve("keys"));
+    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rwxrwxrwx"));
+    Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("--x--x--x"));
     List<String> command = new ArrayList<>(List.of(BareShell.find("env").toString(), "-C", "box"));
-    command.addAll(command("keys", "generate", "publisher"));
+    command.addAll(command("keys", "generate", "keys/publisher"));
 
     shell.done(command);
 
     Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("rwx------"));
-    assertThat(box.resolve("publisher.key")).isRegularFile();
+    assertThat(keys.resolve("publisher.key")).isRegularFile();
   }
 
   @Test

@@ -209,7 +209,7 @@ final class JobGuardsEndToEnd {
     Waiting.awaitTrue("the wait", LIMIT, () -> done("job status open").contains("1 waiting"));
     assertThat(done("job status open -o json"))
         .as("as clients of 0.3.0 need it")
-        .containsPattern("\"running\": ?1");
+        .contains("\"running\" : 1");
     lose("lost input");
 
     assertThat(refused("job retry open")).contains("has not ended");
