@@ -14,6 +14,7 @@ import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.trust.Ed25519;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Json;
@@ -146,7 +147,7 @@ public record Attestation(
     } catch (CertificateException | CborException | VerificationException e) {
       throw new IllegalArgumentException(
           "its signer is no member of the fleet that it names: " + e.getMessage(), e);
-    } catch (JsonProcessingException | DateTimeException e) {
+    } catch (JsonProcessingException | DateTimeException | ApiException e) {
       throw new IllegalArgumentException("its statement is malformed", e);
     }
   }

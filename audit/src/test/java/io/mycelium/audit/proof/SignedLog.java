@@ -50,8 +50,8 @@ public final class SignedLog {
   private static final SigningKey ROOT = SigningKey.generate(RANDOM);
   private static final FleetAuthority AUTHORITY = FleetAuthority.create("test", START, RANDOM);
 
-  static final NodeKey KEY = keyOf(AUTHORITY);
-  static final FleetTrust TRUST =
+  public static final NodeKey KEY = keyOf(AUTHORITY);
+  public static final FleetTrust TRUST =
       new FleetTrust(
           "test",
           ROOT.publicKeys(),
