@@ -123,7 +123,7 @@ final class TaskReproduceTest {
   void refusals_sayWhy_andLeaveTheFolderAsItWas() throws Exception {
     publish("", "command: [a=b.sh, $MYCELIUM_INPUT_WORD]", "");
     Path own = Files.writeString(Files.createDirectory(dir).resolve("run.sh"), "mine");
-    assertThat(reproduce().said()).contains("no empty folder");
+    assertThat(reproduce().said()).contains("not an empty folder");
     assertThat(own).hasContent("mine");
     Files.delete(own);
 

@@ -85,7 +85,7 @@ final class GuardedReleaseEndToEnd {
     fleet.done("keys", "submit", file("root.statement"));
     assertThat(
             fleet.done("release", "publish", file("empty.bundle"), "--key", file("publisher.key")))
-        .contains("does not follow it yet");
+        .contains("has not applied it yet");
     assertThat(fleet.refused("doctor")).contains("NO_WITNESSES");
 
     fleet.done("release", "witness", file("auditor.head"), "--key", file("auditor.key"));
@@ -119,6 +119,6 @@ final class GuardedReleaseEndToEnd {
                 "--reason",
                 "it leaks"))
         .contains("is revoked", "This is entry ")
-        .doesNotContain("does not follow it yet");
+        .doesNotContain("has not applied it yet");
   }
 }

@@ -184,7 +184,7 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
           carry(state, RolloutDecisions.observed(state, sighting, signed), reply -> {});
       case EvidenceCheck.Verdict.NotHeard() -> Decision.none();
       case EvidenceCheck.Verdict.Refused(var reason, String text) -> {
-        log.warn("refused evidence on {}: {}, {}", component, reason, text);
+        log.warn("rejected a rollout report for {}: {}, {}", component, reason, text);
         yield Decision.none();
       }
     };

@@ -96,12 +96,12 @@ record Advisory(
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "'%s' is no package URL; give one like pkg:maven/org.example/library@1.2.3"
+                        "'%s' is not a package URL; give one like pkg:maven/org.example/library@1.2.3"
                             .formatted(text)));
     String range = asked.version().strip();
     if (!BOUND.matcher(range).replaceAll("").isEmpty() || range.matches("(?i).*\\.x\\b.*")) {
       throw new IllegalArgumentException(
-          "'%s' is no range of versions; give a version, or bounds like '>=2.0,<2.17.1'"
+          "'%s' is not a range of versions; give a version, or bounds like '>=2.0,<2.17.1'"
               .formatted(range));
     }
     List<MatchResult> bounds = BOUND.matcher(range).results().toList();

@@ -23,7 +23,7 @@ final class AuditCheckpointsCommand extends FleetCommand {
   private static final List<String> COLUMNS =
       List.of("node", "events", "index", "merkle-root", "at", "alarm");
 
-  @Option(names = "--sign", description = "First has the asked node sign the log up to now.")
+  @Option(names = "--sign", description = "Has the node that you ask sign a new checkpoint first.")
   private boolean sign;
 
   @Override

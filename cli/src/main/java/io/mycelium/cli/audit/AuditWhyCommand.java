@@ -77,7 +77,7 @@ final class AuditWhyCommand extends QueryCommand {
     JsonNode answer = source.ask(checked(this::query));
     if (all && !answer.has("lineage")) {
       throw new RefusedException(
-          "this node is too old for --all; upgrade it, or ask an export with --file");
+          "this node is too old for --all; upgrade it, or query an export with --file");
     }
     return answer(answer, () -> text(answer));
   }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "witness",
     description =
-        "Countersigns the latest checkpoint of the event log, if that extends the one that this witness signed last. Needs no key of the fleet.")
+        "Countersigns the latest checkpoint of the event log, if it extends the checkpoint that this witness signed last. Needs no key of the fleet.")
 public final class AuditWitnessCommand extends FleetCommand {
   private final PrivateKeys keys;
 
@@ -41,7 +41,7 @@ public final class AuditWitnessCommand extends FleetCommand {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "The file for the signature, from which the last one is read. Keep it, and hand out copies.")
+          "The file that holds this witness's last signature, and gets the new one. Keep it, and hand out copies.")
   private Path file = Path.of("");
 
   @Option(
@@ -117,7 +117,7 @@ public final class AuditWitnessCommand extends FleetCommand {
       throw Refusals.cannotBe("read", file, e);
     } catch (VerificationException | CborException e) {
       throw new RefusedException(
-          "%s is no file that 'mycelium audit witness' wrote with key %s: %s"
+          "%s was not written by 'mycelium audit witness' with key %s: %s"
               .formatted(file, witness.id().shortForm(), e.getMessage()),
           e);
     }

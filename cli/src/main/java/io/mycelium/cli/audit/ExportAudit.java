@@ -52,7 +52,7 @@ final class ExportAudit {
     this.fault = verdict.fault() == null ? null : Verdict.printable(verdict.fault().toString());
     if (fault != null && !unproven) {
       throw new RefusedException(
-          "%s is NOT INTACT: %s. Get a sound copy, or add --unproven for an answer that may be false"
+          "%s is NOT INTACT: %s. Get an intact copy, or add --unproven for an answer that may be false"
               .formatted(file, fault));
     }
     try (ExportReader export = ExportReader.open(file)) {
@@ -95,7 +95,7 @@ final class ExportAudit {
   JsonNode answer(AuditQuery query) {
     if (header.scope().isPart()) {
       throw new RefusedException(
-          ("%s holds only a part of the log; ask the fleet, or a file from 'mycelium audit export'"
+          ("%s holds only a part of the log; query the fleet, or a file from 'mycelium audit export'"
                   + " without --skip-archives")
               .formatted(file));
     }

@@ -37,21 +37,21 @@ final class FleetDemand {
       names = "--root",
       paramLabel = "DIGEST",
       converter = DigestConverter.class,
-      description = "Demands that the file is of the fleet with this root key.")
+      description = "Requires that the file comes from the fleet with this root key.")
   private @Nullable Digest root;
 
   @Option(
       names = "--authority",
       paramLabel = "DIGEST",
       converter = DigestConverter.class,
-      description = "Demands that the file is of the fleet with this certificate authority.")
+      description = "Requires that the file comes from the fleet with this certificate authority.")
   private @Nullable Digest authority;
 
   @Option(
       names = "--releases",
       paramLabel = "PATH",
       description =
-          "A newer export, or the folder of 'release export'. Keys that are revoked there vouch for nothing later.")
+          "A newer export, or the folder of 'release export'. If it lists a node's key as revoked, whatever that key signed after the revocation is rejected.")
   private @Nullable Path releases;
 
   /** Reads a whole digest: a forger could match a short one. */
@@ -122,7 +122,7 @@ final class FleetDemand {
     }
     if (root != null && authority == null && !trust.isEndorsed()) {
       throw new RefusedException(
-          "%s names the root %s, but that key has not signed the authority of its nodes, so anybody could have written it; demand the fleet's authority with --authority"
+          "%s names the root %s, but that key has not signed the authority of its nodes, so anybody could have written it; give the digest of the fleet's certificate authority with --authority"
               .formatted(export, root));
     }
   }
@@ -155,11 +155,11 @@ final class FleetDemand {
       log = StatementFile.read(file, trust.root().id());
     } catch (IOException | VerificationException e) {
       throw new RefusedException(
-          "%s is no release log of the fleet of %s: %s".formatted(file, export, e.getMessage()), e);
+          "%s is not a release log of the fleet that wrote %s: %s".formatted(file, export, e.getMessage()), e);
     }
     if (authority == null && !trust.isEndorsedUnder(log.root())) {
       throw new RefusedException(
-          "the root key that vouches for %s has been replaced since; demand the fleet's authority with --authority"
+          "the root key that signed the certificate authority of %s has been replaced since; give the digest of that authority with --authority"
               .formatted(export));
     }
     return log.revokedNodes().stream()

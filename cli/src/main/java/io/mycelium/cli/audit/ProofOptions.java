@@ -27,7 +27,7 @@ final class ProofOptions {
   @Option(
       names = "--witness",
       paramLabel = "PUB",
-      description = "Demands that the log extends what this witness has signed; can be repeated.")
+      description = "Requires that the log extends what this witness has signed; can be repeated.")
   private List<Path> witnesses = new ArrayList<>();
 
   @Option(

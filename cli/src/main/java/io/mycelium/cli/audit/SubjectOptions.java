@@ -19,13 +19,13 @@ final class SubjectOptions {
   @Option(
       names = "--subject",
       paramLabel = "FILE",
-      description = "Demands that the proof is about this file; can be repeated.")
+      description = "Requires that the proof is about this file; can be repeated.")
   private List<Path> subjects = new ArrayList<>();
 
   @Option(
       names = "--log",
       paramLabel = "EXPORT",
-      description = "Demands that the proof's steps agree with this export of the event log.")
+      description = "Requires that the proof's steps agree with this export of the event log.")
   private @Nullable Path log;
 
   boolean isGiven() {

@@ -56,7 +56,7 @@ final class YamlRecords {
     // Aliases can make a small file endless.
     if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
       throw field.refusal(
-          "the limits are %d levels and %d values; give a large input as a text"
+          "the limits are %d levels and %d values; give a large input as a string"
               .formatted(MAX_DEPTH, MAX_VALUES));
     }
     Class<?> raw = raw(type);

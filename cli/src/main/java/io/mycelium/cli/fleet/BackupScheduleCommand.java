@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 /** The backups that a machine takes by itself. */
 @Command(
     name = "backup-schedule",
-    description = "Has this machine take backups into a folder by itself, and keep the last ones.")
+    description = "Takes backups of this machine into a folder on a schedule, and keeps the newest ones.")
 public final class BackupScheduleCommand extends CommandGroup {
   private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
@@ -51,32 +51,32 @@ public final class BackupScheduleCommand extends CommandGroup {
     @Option(
         names = "--cron",
         paramLabel = "LINE",
-        description = "The times, like '30 2 * * *' or @hourly (at first: @daily).")
+        description = "The times, like '30 2 * * *' or @hourly (for a new schedule: @daily).")
     private @Nullable String cron;
 
     @Option(
         names = "--time-zone",
         paramLabel = "ZONE",
-        description = "The zone of the cron line, like Europe/Berlin (at first: UTC).")
+        description = "The zone of the cron line, like Europe/Berlin (for a new schedule: UTC).")
     private @Nullable String timeZone;
 
     @Option(
         names = "--keep",
         paramLabel = "N",
-        description = "How many backups stay (at first: 7).")
+        description = "How many backups to keep (for a new schedule: 7).")
     private @Nullable Integer keep;
 
     @Option(
         names = "--files",
         negatable = true,
         description =
-            "Includes the inputs, outputs and logs of tasks that this machine stores (at first: no).")
+            "Includes the inputs, outputs and logs of tasks that this machine stores (for a new schedule: no).")
     private @Nullable Boolean files;
 
     @Option(
         names = "--take-over",
         description =
-            "After a restore: continues the backups of the lost directory, and deletes them in turn.")
+            "After a restore: takes over the backups of the lost directory; the oldest are deleted as new ones are taken.")
     private boolean takeOver;
 
     BackupPlan plan(FleetDirectory fleet, Path folder) {

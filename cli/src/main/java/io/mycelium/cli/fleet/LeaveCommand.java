@@ -115,7 +115,7 @@ public final class LeaveCommand extends FleetCommand {
               .formatted(
                   some(logs.all()),
                   runs
-                      ? "is connected and a member has room (mycelium.files.max-bytes)"
+                      ? "is connected and a member has free space for them (mycelium.files.max-bytes)"
                       : "runs, so start it with 'mycelium up'"),
           runs);
     }

@@ -61,14 +61,14 @@ public final class RestoreCommand extends FleetCommand {
   @Option(
       names = "--check",
       description =
-          "Only proves that the backup would restore: checks its files, keys and event log in a temporary folder, and starts nothing.")
+          "Only checks that the backup can be restored: verifies its files, keys and event log in a temporary folder, and starts nothing.")
   private boolean check;
 
   @Option(
       names = "--work-dir",
       paramLabel = "DIR",
       description =
-          "Where --check makes that folder, which needs room for the journal and the bundles (default: the system's temporary folder).")
+          "Where --check creates its temporary folder, which needs disk space for the journal and the bundles (default: the system's temporary folder).")
   private @Nullable Path work;
 
   @Option(

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "accept-restore",
     description =
-        "Lets this machine's stopped nodes run on a journal that was restored from a backup or lost commits in a failover, though they have seen a later one.")
+        "Lets this machine's stopped nodes run on a journal that was restored from a backup or lost commits in a failover, even though they have seen newer events.")
 public final class AcceptRestoreCommand extends FleetCommand {
 
   @Option(

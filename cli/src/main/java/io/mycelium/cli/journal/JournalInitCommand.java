@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "init",
     description =
-        "Creates the journal's tables in PostgreSQL, or its keyspace and tables in Cassandra, as far as they are missing.")
+        "Creates the journal's tables in PostgreSQL, or its keyspace and tables in Cassandra, unless they exist.")
 final class JournalInitCommand extends FleetCommand {
 
   @Parameters(

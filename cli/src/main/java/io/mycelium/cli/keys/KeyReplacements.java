@@ -175,11 +175,11 @@ record KeyReplacements(
     } while (round.left() > 0);
     if (!round.unreadable().isEmpty()) {
       throw new RefusedException(
-          "the new key is in use, but no running member can read %s; start a member that could, and repeat the command, or set each again"
+          "the new key is in use, but no running member can read %s; start a member that has the old key and repeat the command, or set each of these values again"
               .formatted(names(round.unreadable())));
     }
     note.accept(
-        "note: the old key still opens the earlier values in the journal; after a theft, set each secret anew");
+        "note: the old key still decrypts the earlier values in the journal; after a theft, give each secret a new value");
     note.accept(
         "note: earlier backups lack the new key; take one now on each member that has no backup schedule");
     return verb.done(key, "all secrets and webhooks are encrypted with a new key");
@@ -276,7 +276,7 @@ record KeyReplacements(
     for (SpreadFacts node : failed) {
       if (!node.worker()) {
         throw new RefusedException(
-            "%s can't follow: %s; mend, stop or remove it, and repeat the command"
+            "%s can't apply the replacement: %s; fix that, or stop or remove the node, and repeat the command"
                 .formatted(node.name(), TerminalText.line(node.reason())));
       }
     }
@@ -289,7 +289,7 @@ record KeyReplacements(
                         .formatted(node.name(), TerminalText.line(node.reason()))));
     List<String> off = in("off", nodes).stream().map(SpreadFacts::name).toList();
     if (!off.isEmpty() && step != Spread.Step.AUTHORITY) {
-      note.accept("note: these nodes are off, and follow when they return: " + names(off));
+      note.accept("note: these nodes are down, and apply the replacement when they return: " + names(off));
     }
   }
 

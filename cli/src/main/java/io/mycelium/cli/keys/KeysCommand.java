@@ -220,14 +220,14 @@ public final class KeysCommand extends KeyStatementsCommand {
       name = "replace",
       description =
           "Replaces a key of the running fleet. If it is interrupted, run it again on the same"
-              + " machine. Nodes that are off follow when they return.")
+              + " machine. Nodes that are down apply the replacement when they return.")
   int replace(
       @Mixin FleetCommand verb,
       @Mixin ReplaceOptions options,
       @Parameters(
               paramLabel = "KEY",
               description =
-                  "authority: that of the certificate authority; secrets: the one that encrypts"
+                  "authority: the key of the certificate authority; secrets: the key that encrypts"
                       + " secrets and webhooks; journal: the journal's password.")
           String which) {
     // The founder, which has the only token, may be the stolen machine.

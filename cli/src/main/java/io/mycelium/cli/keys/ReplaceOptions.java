@@ -19,14 +19,14 @@ final class ReplaceOptions {
       names = "--draft",
       paramLabel = "FILE",
       description =
-          "For authority: writes the root's statement to FILE for 'keys sign', or goes on with the signed FILE.")
+          "For authority: writes the root's statement to FILE for 'keys sign', or continues with the signed FILE.")
   @Nullable Path draft;
 
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
       description =
-          "For a journal in PostgreSQL or Cassandra: has the new password, which may be set there already (default: a random one).")
+          "For a journal in PostgreSQL or Cassandra: a file with the new password, which may be set in the database already (default: a random password).")
   @Nullable Path passwordFile;
 
   @Option(
@@ -38,7 +38,7 @@ final class ReplaceOptions {
 
   @Option(
       names = "--force",
-      description = "For authority, after a restore: goes on although nodes are off.")
+      description = "For authority, after a restore: continues although some nodes are down.")
   boolean force;
 
   @Option(

@@ -151,7 +151,7 @@ public final class SigningOptions {
             + entry.formatted(facts.index())
             + (answer.at("/facts/known").asBoolean(true)
                 ? ""
-                : "\nThe node that answered does not follow it yet: "
+                : "\nThe node that answered has not applied it yet: "
                     + Objects.toString(facts.waitsFor(), ""))
             + (policy.isEmpty() ? "" : "\n" + policy));
   }

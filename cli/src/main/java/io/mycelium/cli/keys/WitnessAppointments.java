@@ -31,7 +31,7 @@ final class WitnessAppointments {
       String id = fleet.nodeId(name);
       if (running.stream().noneMatch(node -> node.id().equals(id))) {
         throw new RefusedException(
-            "node %s is not running, so it could witness nothing; see 'mycelium get nodes'"
+            "node %s is not running, so it can't be a witness; see 'mycelium get nodes'"
                 .formatted(name));
       }
       nodes.add(new NodeId(id));

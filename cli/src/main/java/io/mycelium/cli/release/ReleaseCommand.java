@@ -117,7 +117,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   @Command(
       name = "summarize",
       description =
-          "Vouches for the release log as it is, so that new nodes and commands need not verify"
+          "Signs a summary of the release log, so that new nodes and commands need not verify"
               + " each statement. Nothing is removed. Signed by the fleet's root.")
   int summarize(@Mixin FleetCommand verb, @Mixin SigningOptions by) {
     ReleaseLog log = withProgress("", status -> new FleetReleases(verb.fleet, status).log());

@@ -96,7 +96,7 @@ final class EachOptions {
       names = "--parallel",
       paramLabel = "N",
       description =
-          "The most tasks of the job at a time (default: two for each of the fleet's processors, and at least "
+          "The maximum number of the job's tasks that run at a time (default: two for each of the fleet's processors, and at least "
               + JobsApi.DEFAULT_PARALLEL
               + ").")
   private @Nullable Integer parallel;

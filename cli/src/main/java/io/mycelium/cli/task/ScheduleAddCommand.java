@@ -95,7 +95,7 @@ final class ScheduleAddCommand extends FleetCommand {
       names = "--missed",
       paramLabel = "RULE",
       description =
-          "For the runs of an outage: once (default) catches up with one run, skip with none.")
+          "For runs that were missed during an outage: once (default) starts one run to catch up, and skip starts none.")
   private ScheduleRule.Missed missed = ScheduleRule.Missed.ONCE;
 
   @Option(

@@ -111,7 +111,7 @@ public final class TaskReproduceCommand extends FleetCommand {
     }
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       throw new RefusedException(
-          "%s exists and is no empty folder, so nothing was written; give another --dir"
+          "%s exists and is not an empty folder, so nothing was written; give another --dir"
               .formatted(folder));
     }
   }

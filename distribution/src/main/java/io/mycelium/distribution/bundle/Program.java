@@ -149,7 +149,7 @@ public record Program(
   private static void checkWord(String word) {
     if (word.length() > MAX_WORD_LENGTH || word.indexOf(0) >= 0) {
       throw Extras.malformed(
-          "a text of %d characters has a NUL character or more than %d; put it into a file"
+          "a string of %d characters has a NUL character or is longer than %d; put it into a file"
               .formatted(word.length(), MAX_WORD_LENGTH));
     }
   }

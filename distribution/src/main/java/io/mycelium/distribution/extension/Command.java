@@ -94,7 +94,7 @@ public record Command(String name, String description, List<Option> options, Lis
           option.absent.isEmpty()
               || option.type == Type.TEXT
               || (option.type == Type.NUMBER && option.absent.matches("-?[0-9]{1,18}")),
-          "only a text or a whole number can be the default of %s".formatted(name));
+          "only a string or a whole number can be the default of %s".formatted(name));
       return option;
     }
   }

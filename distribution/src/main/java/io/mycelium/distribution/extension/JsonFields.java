@@ -29,7 +29,7 @@ public final class JsonFields {
 
   /** A required text. */
   public String text(String name) {
-    return take(name, String.class, "a text");
+    return take(name, String.class, "a string");
   }
 
   /** A text, or the given one if the field is absent. */
@@ -50,7 +50,7 @@ public final class JsonFields {
   /** A list of texts; empty if absent. */
   public List<String> list(String name) {
     List<?> list = has(name) ? take(name, List.class, "a list") : List.of();
-    return list.stream().map(each -> as(name, each, String.class, "a list of texts")).toList();
+    return list.stream().map(each -> as(name, each, String.class, "a list of strings")).toList();
   }
 
   /** A required object. */
@@ -64,7 +64,7 @@ public final class JsonFields {
     object(name)
         .forEach(
             (key, each) ->
-                texts.put(String.valueOf(key), as(name + "." + key, each, String.class, "a text")));
+                texts.put(String.valueOf(key), as(name + "." + key, each, String.class, "a string")));
     return texts;
   }
 

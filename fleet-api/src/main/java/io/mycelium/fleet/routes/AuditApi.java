@@ -29,7 +29,7 @@ public final class AuditApi {
       query(
           "skip-archives",
           boolean.class,
-          "Whether archived events are left out, so that no archive file is needed");
+          "Whether archived and sealed events are left out, so that their files are not needed");
   private static final Detail ALL =
       query("all", boolean.class, "Whether the answer has the lineage, back to the first inputs");
 

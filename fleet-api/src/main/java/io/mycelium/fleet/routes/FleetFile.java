@@ -21,8 +21,8 @@ public record FleetFile(
         Map<String, Map<String, String>> settings,
     @Field(name = "notify", value = "The webhooks") @Nullable Map<String, WebhookEntry> webhooks)
     implements ApiRecord {
-  static final String INPUT = "A text is passed as it is, any other value as JSON";
-  static final String OPTIONS = "The options of its tasks; each is a text or a list of texts";
+  static final String INPUT = "A string is passed as it is, any other value as JSON";
+  static final String OPTIONS = "The options of its tasks; each is a string or a list of strings";
   static final String ON = "all, sclerotia, zone=ZONE or node=NODE,...";
 
   /** Leaves out an empty section of webhooks, since older nodes refuse the field. */

@@ -64,7 +64,7 @@ public final class RemovalApi {
     }
     if (last.files() > 0) {
       problems.add(
-          "no other running node has %d of the inputs, outputs and logs of tasks that %s may have; while it runs, they are copied within minutes to a node that has room (mycelium.files.max-bytes)"
+          "no other running node has %d of the inputs, outputs and logs of tasks that %s may have; while it runs, they are copied within minutes to a node that has free space (mycelium.files.max-bytes)"
               .formatted(last.files(), node));
     }
     return problems.stream().reduce((first, next) -> first + "; and " + next);

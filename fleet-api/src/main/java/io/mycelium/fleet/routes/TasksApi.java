@@ -235,7 +235,7 @@ public final class TasksApi {
       @Field("The only node that may run the task, by name or id") @Nullable String node,
       @Field(
               max = TaskSubmission.MAX_OPTIONS,
-              value = TaskBody.OPTION_NAMES + ". Each value is a text or a list of texts")
+              value = TaskBody.OPTION_NAMES + ". Each value is a string or a list of strings")
           Map<String, JsonNode> options,
       @Field(max = FileNames.MAX_FILES, value = "Input files, which must have been uploaded")
           @Nullable List<NamedFile> files)
@@ -369,7 +369,7 @@ public final class TasksApi {
       @Field("At most " + TaskContext.MAX_INPUT_BYTES + " bytes") byte @Nullable [] input,
       @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
-      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
+      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a string or a list of strings")
           Map<String, JsonNode> options,
       @Field("How many nodes an update replaces at once; 1 by default") @Nullable Integer batch)
       implements ApiRecord {

@@ -39,7 +39,7 @@ public record BackupHealth(String machine, boolean due, String failure, String l
   }
 
   static String paused(BackupPlan plan) {
-    return "the backup schedule is paused, because this directory was restored, copied or moved; unless this is a drill, resume it with '%s --take-over'"
+    return "the backup schedule is paused, because this directory was restored, copied or moved; unless you are rehearsing a restore, resume it with '%s --take-over'"
         .formatted(plan.command());
   }
 }

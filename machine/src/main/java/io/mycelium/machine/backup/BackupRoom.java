@@ -13,7 +13,7 @@ record BackupRoom(FreeSpace space) {
     long free = space.usableBytes(folder);
     if (free - bytes < KEEP_FREE_BYTES) {
       throw new WardenException(
-          "%s has %d MiB free, but the backup needs %d MiB more there and leaves %d MiB; %s"
+          "%s has %d MiB free, but the backup needs %d MiB more there, and must leave %d MiB free; %s"
               .formatted(
                   folder, free >> 20, Math.ceilDiv(bytes, 1 << 20), KEEP_FREE_BYTES >> 20, remedy));
     }
@@ -21,6 +21,6 @@ record BackupRoom(FreeSpace space) {
 
   /** The same for the folder of the backups. */
   void require(Path folder, long bytes) throws IOException {
-    require(folder, bytes, "make room, or set the schedule with a lower --keep or another folder");
+    require(folder, bytes, "free disk space, or set the schedule with a lower --keep or another folder");
   }
 }

@@ -58,7 +58,7 @@ public final class BackupSchedule implements AutoCloseable {
     BackupRuns.Owner owner = own().orElseGet(() -> BackupRuns.first(fleet.root())).owner();
     if (!takeOver && !folder.owner().map(owner::continues).orElse(folder.backups().isEmpty())) {
       throw new WardenException(
-          "%s has the backups of another directory of this fleet; if that one is gone for good, add --take-over, which deletes them in turn as new ones come; in a drill, choose another folder"
+          "%s has the backups of another directory of this fleet; if that one is gone for good, add --take-over, which deletes the oldest as new ones are taken; to rehearse a restore, choose another folder"
               .formatted(folder.path()));
     }
     try {

@@ -84,7 +84,7 @@ public final class ScheduledBackup {
             .orElseThrow(
                 () ->
                     new WardenException(
-                        "the backups in %s are not there; mount their disk, or begin anew with '%s'"
+                        "the backups in %s are not there; mount their disk, or start a new series with '%s'"
                             .formatted(folder.path(), plan.command())));
     if (!own.continues(found)) {
       throw new WardenException(
@@ -115,7 +115,7 @@ public final class ScheduledBackup {
       throws IOException, InterruptedException {
     FileTree.delete(scratch(fleet));
     PrivateFiles.createDirectories(scratch(fleet));
-    room.require(fleet.root(), 2 * bytes(FinishedFiles.below(fleet.journal())), "make room");
+    room.require(fleet.root(), 2 * bytes(FinishedFiles.below(fleet.journal())), "free disk space");
     // INVARIANT: the components before the journal, and the journal before the files it names.
     List<String> leftOut = new ArrayList<>(components.collect(ports.nodes()));
     Instant time = ports.clock().instant();

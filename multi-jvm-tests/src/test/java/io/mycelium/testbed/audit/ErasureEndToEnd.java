@@ -95,7 +95,7 @@ final class ErasureEndToEnd {
     }
 
     assertThat(List.of("job erase plain", "schedule erase plain", "task erase job.plain.1"))
-        .allSatisfy(command -> assertThat(refused(command)).contains("lies in plain"));
+        .allSatisfy(command -> assertThat(refused(command)).contains("is stored unencrypted"));
     assertThat(done("describe schedule plain")).contains("active");
     assertThat(done("run people write --each-line WORK/plain --job plain --batch 2"))
         .contains("1 of 1");

@@ -83,7 +83,7 @@ final class Handover {
     if (!othersRun) {
       return "no other member runs, so this machine may have the only copies of " + named;
     }
-    return "no other running member has %s%s. Work that needs them can't run until 'mycelium up' here, after which they are copied to a member with room"
+    return "no other running member has %s%s. Work that needs them can't run until 'mycelium up' here, after which they are copied to a member with free space"
         .formatted(named, checkedAll ? "" : "; and perhaps more");
   }
 

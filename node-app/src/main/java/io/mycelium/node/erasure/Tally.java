@@ -90,7 +90,7 @@ final class Tally {
     all.addAll(remarks);
     if (plain > 0) {
       all.add(
-          "%d of its tasks stay in plain, because they were submitted without tasks.erasable"
+          "%d of its tasks are unencrypted and can't be erased, because they were submitted without tasks.erasable"
               .formatted(plain));
     }
     if (!remaining.isEmpty()) {

@@ -193,7 +193,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         id,
         found,
         namesakes.read(work -> work.plans(job)).stream(),
-        List.of("the present job %s stays in plain".formatted(job)));
+        List.of("the current job %s is unencrypted and can't be erased".formatted(job)));
   }
 
   private static Optional<String> scheduleOf(String run) {
@@ -238,7 +238,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
     List<String> notes =
         rules.stream().allMatch(JobPlan::isErasable)
             ? List.of()
-            : List.of("the input of a rule that was added without tasks.erasable stays in plain");
+            : List.of("an input that the schedule was given without tasks.erasable is unencrypted and can't be erased");
     return whole(
         id,
         found,
@@ -393,7 +393,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
   private static ApiException plain(String what, String orElse, boolean hasSealedWork) {
     return new ApiException(
         ApiError.CONFLICT,
-        "%s can't be erased: its content lies in plain in hashed events, because it was submitted while tasks.erasable was off%s; 'mycelium config set tasks.erasable true' covers later work%s"
+        "%s can't be erased: its content is stored unencrypted in hash-chained events, because it was submitted while tasks.erasable was off%s; 'mycelium config set tasks.erasable true' covers later work%s"
             .formatted(
                 what,
                 orElse,

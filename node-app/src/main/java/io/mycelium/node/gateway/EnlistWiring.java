@@ -68,7 +68,7 @@ public final class EnlistWiring {
                     Instant.EPOCH,
                     "the fleet lacks a sclerotium, and this worker can't become a member: "
                         + refusal.getValue(),
-                    "mend that, and the fleet tries again within minutes; 'mycelium down' and 'mycelium up --advertise HOST' give the worker another address. Or join another member"))
+                    "fix that, and the fleet tries again within minutes; 'mycelium down' and 'mycelium up --advertise HOST' give the worker another address. Or join another member"))
         .toList();
   }
 

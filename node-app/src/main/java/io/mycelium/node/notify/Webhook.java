@@ -112,7 +112,7 @@ public record Webhook(
                     since,
                     "webhook %s does not take its messages, which wait: %s"
                         .formatted(name, progress.reason()),
-                    "mend the receiver, or run 'mycelium notify add %s --replace --url URL'; 'mycelium notify test %s' tries it"
+                    "fix the receiver, or run 'mycelium notify add %s --replace --url URL'; 'mycelium notify test %s' tries it"
                         .formatted(name, name)));
   }
 }

@@ -94,7 +94,7 @@ public final class CopyProblems {
                 ProblemCode.COPIES_MISSING,
                 "files/" + member,
                 "%d files of tasks are on this node only".formatted(single),
-                "start the members that are down, or give the others room: free their disks, or run 'mycelium config set files.max-bytes SIZE'"));
+                "start the members that are down, or give the others more space: free their disks, or run 'mycelium config set files.max-bytes SIZE'"));
   }
 
   /** The problem of a member that has found the last copies of these files damaged. */

@@ -66,7 +66,7 @@ public final class MemberProblems {
               ProblemCode.BACKUP_INCOMPLETE,
               NodeProblems.SUBJECT + name,
               "the last backup lacks the files of " + String.join(", ", member.unsaved()),
-              "run 'mycelium backup FILE' on its machine, which says why; if need be with the node stopped"));
+              "run 'mycelium backup FILE' on its machine, which says why; if it fails again, stop the node first"));
     }
     Optional.ofNullable(member.backups()).map(BackupProblems::of).ifPresent(found::addAll);
     CopyProblems.ofFiles(name, member.singleCopies()).ifPresent(found::add);

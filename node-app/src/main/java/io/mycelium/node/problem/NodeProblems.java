@@ -96,7 +96,7 @@ public final class NodeProblems {
           Finding.of(
                   ProblemCode.NODE_NOT_READY,
                   SUBJECT + name,
-                  "it takes no tasks, as when it can't write its directory",
+                  "it takes no tasks, for example because it can't write its directory",
                   "'mycelium doctor' on its machine names the cause")
               .after(GRACE));
     }

@@ -116,7 +116,7 @@ public record ServiceProblems(Duration limit, Instant now) {
                       ProblemCode.UPDATE_FAILED,
                       service,
                       "an update or a restart has not ended, and old replicas go on",
-                      "a new replica needs room beside the old one, so free some or add a node")
+                      "a new replica must start before the old one stops, so free some capacity or add a node")
                   .since(history.start("replacement", ServiceProblems::replacement))
                   .after(patience(service)));
       case ROLLED_BACK ->

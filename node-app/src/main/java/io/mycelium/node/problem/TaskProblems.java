@@ -125,7 +125,7 @@ public final class TaskProblems {
                   problem(
                       task,
                       activity,
-                      "waits for room that no running task will free",
+                      "waits for capacity that no running task will free",
                       "add a node, or free memory that services or residents hold"),
                   List.of()));
       case VERSION_LIMIT ->
@@ -152,8 +152,8 @@ public final class TaskProblems {
                   problem(
                       task,
                       activity,
-                      "waits for room that no running task will free",
-                      "add a node, or free room that services, residents or virtual machines hold"),
+                      "waits for capacity that no running task will free",
+                      "add a node, or free capacity that services, residents or virtual machines hold"),
                   activity.nodes().stream()
                       .map(NodeId::shortForm)
                       .sorted(Comparator.comparing(node -> !busy.contains(node)))

@@ -37,7 +37,7 @@ public record WorkProblems(Duration limit) {
                     ProblemCode.SCHEDULE_FAILING,
                     "schedule/" + name,
                     says,
-                    "'mycelium describe schedule %s' gives the reason; mend it and run 'mycelium schedule trigger %s', or pause the schedule"
+                    "'mycelium describe schedule %s' gives the reason; fix the cause and run 'mycelium schedule trigger %s', or pause the schedule"
                         .formatted(name, name))
                 .of(state.rule().plan().template().loads().getFirst().component());
     // The list of past runs is short, and skipped runs may have pushed out the one that failed.

@@ -181,7 +181,7 @@ final class SealedWatch {
                     ProblemCode.SEALING_FAILING,
                     subject,
                     "sealed files are not in their place: " + why,
-                    "mend that, or change journal.sealed-folder")));
+                    "fix that, or change journal.sealed-folder")));
     single.ifPresent(
         seal ->
             found.add(

@@ -149,7 +149,7 @@ final class SealingRounds {
         e instanceof LogSealer.LostFileException lost
             ? "put it into journal.sealed-folder or the fleet directory's archive/, or start the member that has it; to give it up, and delete the rest of its events for good, add %s to the setting problems.ignore"
                 .formatted(ProblemSettings.lossOf(lost.file()))
-            : "mend that, and sealing goes on within 10 minutes; for more room, raise files.max-bytes or set journal.sealed-folder");
+            : "fix that, and sealing resumes within 10 minutes; for more space, raise files.max-bytes or set journal.sealed-folder");
   }
 
   private void step(Duration retention, Duration grace) throws IOException {

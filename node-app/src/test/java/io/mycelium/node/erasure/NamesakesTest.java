@@ -145,16 +145,16 @@ final class NamesakesTest {
     run("order", false, "submit");
 
     assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "order", false))
-        .hasMessageContainingAll("in plain", "--all");
+        .hasMessageContainingAll("unencrypted", "--all");
     assertThat(erase(TasksApi.ERASE_TASK, "order", true).notes())
-        .anyMatch(note -> note.contains("in plain"));
+        .anyMatch(note -> note.contains("unencrypted"));
 
     assertThat(hasKey("order")).isFalse();
     assertThat(entries).map(Erasure::task).contains(new TaskId("order"));
     assertThat(deleted).isNotEmpty().allMatch(group -> group.traces().attempts() == 0);
     assertThat(erase(TasksApi.ERASE_TASK, "order", true).notes())
         .as("a repetition")
-        .anyMatch(note -> note.contains("in plain"));
+        .anyMatch(note -> note.contains("unencrypted"));
   }
 
   @Test
@@ -198,7 +198,7 @@ final class NamesakesTest {
         .containsExactlyInAnyOrder(
             file("unstarted").digest(), file("job.late.1").digest(), file(step.value()).digest());
     assertThatThrownBy(() -> erase(JobsApi.ERASE_JOB, "open", false))
-        .hasMessageContaining("in plain");
+        .hasMessageContaining("unencrypted");
     AuditQuery why = new AuditQuery.WhyResource(ResourceKind.JOBS, "late", log.now());
     try (SealedJournal whole = log.proof().withSealed(Instant.MAX)) {
       ReleaseLog releases =

@@ -346,7 +346,7 @@ final class ActorFleetCommands implements FleetCommands {
     if (known.content() == TaskReply.Content.ERASABLE && !erasable.getAsBoolean()) {
       return refused(
           Outcome.Reason.CONFLICT,
-          "task %s is erasable, and a rerun would now store its input in plain; run 'mycelium config set tasks.erasable true'"
+          "task %s is erasable, and a rerun would now store its input unencrypted; run 'mycelium config set tasks.erasable true'"
               .formatted(task));
     }
     Version version = known.version();

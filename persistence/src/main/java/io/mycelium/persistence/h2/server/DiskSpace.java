@@ -42,7 +42,7 @@ final class DiskSpace {
   /** Why a write failed. */
   static String explain(Path directory, Throwable failure) {
     return shortage(directory, failure)
-        .map(shortage -> shortage + "; the fleet continues by itself once there is room")
+        .map(shortage -> shortage + "; the fleet continues by itself once the disk has free space")
         .orElse(
             "the journal in %s can't be written (%s); it is reopened as soon as it can be"
                 .formatted(directory, cause(failure)));
