@@ -104,7 +104,8 @@ final class KeyReplacementEndToEnd {
         .until(() -> a.done("get", "problems").contains("replacement-unfinished"));
     awaitUp(a, "node-1", "steady");
     List<Long> running = a.pids();
-    assertThat(a.done("keys", "replace", "authority")).contains("apply the replacement when they return: sleeper");
+    assertThat(a.done("keys", "replace", "authority"))
+        .contains("apply the replacement when they return: sleeper");
     assertThat(a.done("keys", "replace", "secrets")).contains("encrypted 1 values");
     a.done("keys", "replace", "journal");
 

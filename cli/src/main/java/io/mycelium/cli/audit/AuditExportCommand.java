@@ -55,7 +55,10 @@ final class AuditExportCommand extends FleetCommand {
           "native (the default); native-1 for readers of release 0.1.0; or, for other tools, jsonl or csv, which can't be verified.")
   private String format = "native";
 
-  @Option(names = "--skip-archives", description = "Leaves out archived tasks and sealed events, so that their files are not needed.")
+  @Option(
+      names = "--skip-archives",
+      description =
+          "Leaves out archived tasks and sealed events, so that their files are not needed.")
   private boolean skipArchives;
 
   @Override

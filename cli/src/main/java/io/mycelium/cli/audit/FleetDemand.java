@@ -155,7 +155,9 @@ final class FleetDemand {
       log = StatementFile.read(file, trust.root().id());
     } catch (IOException | VerificationException e) {
       throw new RefusedException(
-          "%s is not a release log of the fleet that wrote %s: %s".formatted(file, export, e.getMessage()), e);
+          "%s is not a release log of the fleet that wrote %s: %s"
+              .formatted(file, export, e.getMessage()),
+          e);
     }
     if (authority == null && !trust.isEndorsedUnder(log.root())) {
       throw new RefusedException(

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
 /** The backups that a machine takes by itself. */
 @Command(
     name = "backup-schedule",
-    description = "Takes backups of this machine into a folder on a schedule, and keeps the newest ones.")
+    description =
+        "Takes backups of this machine into a folder on a schedule, and keeps the newest ones.")
 public final class BackupScheduleCommand extends CommandGroup {
   private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 

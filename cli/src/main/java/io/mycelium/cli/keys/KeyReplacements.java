@@ -289,7 +289,8 @@ record KeyReplacements(
                         .formatted(node.name(), TerminalText.line(node.reason()))));
     List<String> off = in("off", nodes).stream().map(SpreadFacts::name).toList();
     if (!off.isEmpty() && step != Spread.Step.AUTHORITY) {
-      note.accept("note: these nodes are down, and apply the replacement when they return: " + names(off));
+      note.accept(
+          "note: these nodes are down, and apply the replacement when they return: " + names(off));
     }
   }
 

@@ -56,7 +56,8 @@ final class TaskRerunCommand extends FleetCommand {
   @Option(
       names = "--parallel",
       paramLabel = "N",
-      description = "For a pipeline: the maximum number of unfinished tasks (default: ${DEFAULT-VALUE}).",
+      description =
+          "For a pipeline: the maximum number of unfinished tasks (default: ${DEFAULT-VALUE}).",
       defaultValue = "8")
   private int parallel;
 

@@ -64,7 +64,8 @@ public final class JsonFields {
     object(name)
         .forEach(
             (key, each) ->
-                texts.put(String.valueOf(key), as(name + "." + key, each, String.class, "a string")));
+                texts.put(
+                    String.valueOf(key), as(name + "." + key, each, String.class, "a string")));
     return texts;
   }
 

@@ -89,7 +89,9 @@ public final class ServicesApi {
       @Field("At most " + TaskContext.MAX_INPUT_BYTES + " bytes") byte @Nullable [] input,
       @Field("Any JSON value, instead of input; a replica gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
-      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a string or a list of strings")
+      @Field(
+              max = TaskSubmission.MAX_OPTIONS,
+              value = "Each value is a string or a list of strings")
           Map<String, JsonNode> options,
       @Field(orElse = "\"all\"", value = "The nodes that may run replicas, as for a resident")
           String on,

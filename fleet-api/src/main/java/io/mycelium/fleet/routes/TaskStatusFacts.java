@@ -80,7 +80,8 @@ public sealed interface TaskStatusFacts extends ApiRecord {
 
   /** The warnings of a task that has some. */
   record Warnings(
-      @Field("The strings in the field warnings of its JSON result or status") List<String> warnings)
+      @Field("The strings in the field warnings of its JSON result or status")
+          List<String> warnings)
       implements TaskStatusFacts {}
 
   /** Why a failed task has failed. */

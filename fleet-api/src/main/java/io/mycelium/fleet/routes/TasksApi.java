@@ -369,7 +369,9 @@ public final class TasksApi {
       @Field("At most " + TaskContext.MAX_INPUT_BYTES + " bytes") byte @Nullable [] input,
       @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
-      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a string or a list of strings")
+      @Field(
+              max = TaskSubmission.MAX_OPTIONS,
+              value = "Each value is a string or a list of strings")
           Map<String, JsonNode> options,
       @Field("How many nodes an update replaces at once; 1 by default") @Nullable Integer batch)
       implements ApiRecord {

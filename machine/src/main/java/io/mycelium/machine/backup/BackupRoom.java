@@ -21,6 +21,9 @@ record BackupRoom(FreeSpace space) {
 
   /** The same for the folder of the backups. */
   void require(Path folder, long bytes) throws IOException {
-    require(folder, bytes, "free disk space, or set the schedule with a lower --keep or another folder");
+    require(
+        folder,
+        bytes,
+        "free disk space, or set the schedule with a lower --keep or another folder");
   }
 }

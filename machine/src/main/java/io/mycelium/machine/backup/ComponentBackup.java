@@ -147,7 +147,8 @@ public final class ComponentBackup implements Closeable {
           var _ = empty(instance, folder);
         }
       } else {
-        leaveOut(instance, failure + "; repeat the backup, and stop the node first if it fails again");
+        leaveOut(
+            instance, failure + "; repeat the backup, and stop the node first if it fails again");
       }
     }
     // A running warden reads the archives.

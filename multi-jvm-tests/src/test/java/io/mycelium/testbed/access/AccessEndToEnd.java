@@ -279,7 +279,8 @@ final class AccessEndToEnd {
   @Test
   @Order(5)
   void erase_leavesNoTrace_alsoOnANodeThatWasDown_butKeepsASharedFile() throws Exception {
-    assertThat(refused("task erase plain")).contains("is stored unencrypted", "tasks.erasable true");
+    assertThat(refused("task erase plain"))
+        .contains("is stored unencrypted", "tasks.erasable true");
     done("config set tasks.erasable true");
     Waiting.awaitTrue(
         "the setting",

@@ -238,7 +238,8 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
     List<String> notes =
         rules.stream().allMatch(JobPlan::isErasable)
             ? List.of()
-            : List.of("an input that the schedule was given without tasks.erasable is unencrypted and can't be erased");
+            : List.of(
+                "an input that the schedule was given without tasks.erasable is unencrypted and can't be erased");
     return whole(
         id,
         found,

@@ -122,7 +122,8 @@ final class Removal {
       if (!order.force()) {
         throw new RefusedException(
             FORCE.formatted(
-                loss + "; they are copied once a member has free space for them (mycelium.files.max-bytes)"));
+                loss
+                    + "; they are copied once a member has free space for them (mycelium.files.max-bytes)"));
       }
       losses.add(loss);
     }
