@@ -14,6 +14,7 @@ import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.BackupPlan;
 import io.mycelium.machine.backup.BackupSchedule;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +108,7 @@ public final class BackupScheduleCommand extends CommandGroup {
       @Mixin Rule rule) {
     FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
     BackupPlan plan = verb.checked(() -> rule.plan(fleet, folder));
+    requireWardenCanWrite(fleet, Path.of(plan.folder()));
     try (BackupSchedule schedule = open(verb, fleet)) {
       schedule.set(plan, rule.takeOver);
       verb.note(
@@ -114,6 +116,14 @@ public final class BackupScheduleCommand extends CommandGroup {
               .formatted(plan.keep(), plan.after(InstantSource.system().instant())));
       warnings(fleet, plan.place()).forEach(text -> verb.note("warning: " + text));
       return new BackupRun(verb, fleet).take(schedule);
+    }
+  }
+
+  private static void requireWardenCanWrite(FleetDirectory fleet, Path folder) {
+    if (WardenState.read(fleet.root()).filter(warden -> warden.isKeptFrom(folder)).isPresent()) {
+      throw new WardenException(
+          "the warden takes the scheduled backups, but can't write to %s. Under systemd, choose a folder outside of /home and /tmp, add 'ReadWritePaths=%s' below '[Service]' with 'systemctl edit mycelium', run 'systemctl restart mycelium', which ends its programs, and repeat this command"
+              .formatted(folder, folder));
     }
   }
 

@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -32,6 +33,8 @@ public final class OperatorWords {
       case FileAlreadyExistsException there -> there.getFile() + " exists already";
       case AccessDeniedException closed -> "permission denied: " + closed.getFile();
       case NotDirectoryException file -> file.getFile() + " is not a folder";
+      case FileSystemException refusal when "Read-only file system".equals(refusal.getReason()) ->
+          refusal.getMessage() + " (a systemd unit may need the folder in its ReadWritePaths)";
       case CharacterCodingException binary -> "it is not text";
       case ConnectException none -> "there is no connection";
       default -> e.getMessage() == null ? e.toString() : e.getMessage();

@@ -25,6 +25,8 @@ final class OperatorWordsTest {
         .endsWith("permission denied: /a");
     assertThat(OperatorWords.reason(new FileSystemException("/a", null, "No space left")))
         .isEqualTo("/a: No space left");
+    assertThat(OperatorWords.reason(new FileSystemException("/a", null, "Read-only file system")))
+        .contains("/a: Read-only file system", "ReadWritePaths");
     assertThat(OperatorWords.reason(new ConnectException())).isEqualTo("there is no connection");
   }
 

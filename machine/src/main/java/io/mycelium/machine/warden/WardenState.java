@@ -5,6 +5,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.machine.identity.CachedFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.runtime.confinement.DirectoryTag;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -72,6 +73,18 @@ public record WardenState(
   @JsonIgnore
   public boolean isRunning() {
     return process.running().isPresent();
+  }
+
+  /**
+   * Whether the running warden can't write to a folder that this process can write to, as when its
+   * systemd unit has mounts of its own.
+   */
+  public boolean isKeptFrom(Path folder) {
+    Path view = Path.of("/proc", Long.toString(pid()), "root");
+    return isRunning()
+        && Files.isDirectory(view)
+        && Files.isWritable(folder)
+        && !Files.isWritable(Path.of(view.toString(), DirectoryTag.real(folder).toString()));
   }
 
   /**
