@@ -7,9 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
@@ -29,26 +27,17 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.audit.attest.Provenance;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
-import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class ResultHistoryTest {
-  private static final Principal ADMIN = new Principal("olga", Role.ADMIN);
-  private static final TaskFile BOOK = file("book", "the book");
-  private static final TaskFile PART = file("part", "a part");
-  private static final TaskFile TOTAL = file("total", "the total");
-
-  private final FileJournal log = new FileJournal();
-
+final class ResultHistoryTest extends ProvenanceFixture {
   ResultHistoryTest(@TempDir Path folder) throws IOException {
-    log.publish(folder);
+    super(folder);
   }
 
   @Test
@@ -259,59 +248,6 @@ final class ResultHistoryTest {
   }
 
   @Test
-  void check_ofAFalseHistory_namesTheDifference() {
-    submit("sum", ADA, body("sum", List.of(BOOK), Scheduling.NONE), bytes("exact"), false);
-    log.succeed("sum", "", List.of(TOTAL));
-    Provenance history = ofFile(TOTAL);
-    Provenance.Event last = history.steps().getFirst().events().getLast();
-    String other = PART.digest().hex();
-
-    Map.of(
-            List.of("exact", "rounded"), "the arguments of sum",
-            List.of("\"ada\"", "\"bob\""), "the execution of sum",
-            List.of(BOOK.digest().hex(), other), "the inputs of sum",
-            List.of(TOTAL.digest().hex(), other), "the outputs of sum",
-            List.of(FileJournal.PUBLISHER.id().hex(), other), "the releases",
-            List.of(last.digest(), other), "differs in event " + last.index(),
-            List.of("\"index\":" + last.index(), "\"index\":99"), "lacks event 99")
-        .forEach(
-            (edit, cause) -> {
-              JsonNode edited =
-                  Json.literal(Json.write(history).replace(edit.getFirst(), edit.getLast()));
-              assertThatThrownBy(() -> check(Records.read(edited, Provenance.class)))
-                  .hasMessageContaining(cause);
-            });
-  }
-
-  @Test
-  void check_ofAGivenSubjectOrADroppedStep_fails() {
-    pipeline(false);
-    log.plain("split", List.of(), List.of(PART));
-    after("sum", "split", List.of(PART));
-
-    for (Provenance whole : List.of(ofTask("sum"), ofTask("count-p1-r1"))) {
-      Provenance.Step last = whole.steps().getLast();
-      assertThat(stating(whole, last, new Provenance.File("x", "0".repeat(64))).allGaps())
-          .contains("no step is known to have made 'x'");
-      assertThatThrownBy(
-              () -> check(stating(whole, last, last.inputs().getFirst(), whole.subjects())))
-          .hasMessageContaining("the origin of the inputs");
-    }
-  }
-
-  @Test
-  void check_ofAnUploadThatARunHasPassedOn_agrees() {
-    pipeline(false);
-    log.submit("r2", ADA, body("run", List.of(PART), Scheduling.NONE));
-    log.mark("r2", "count", List.of(), new StepsRecorded.Item("p1", "count-p1-r1", "reused"));
-    log.succeed("r2", "", List.of(PART));
-    after("sum", "r2", List.of(PART));
-
-    assertThat(ofTask("sum").allGaps()).isEmpty();
-    assertThat(check(ofTask("sum"))).isZero();
-  }
-
-  @Test
   void itemOfAnErasableBatch_isRefused() {
     batch(true, "cipher", List.of(file("#2/total", "the total")));
 
@@ -411,20 +347,6 @@ final class ResultHistoryTest {
         .containsExactly("the input 'b/stdout' of two has no known origin");
   }
 
-  /** The history with one step, and a file as its subject that it states as given. */
-  private static Provenance stating(Provenance whole, Provenance.Step step, Provenance.File given) {
-    return stating(whole, step, given, List.of(given));
-  }
-
-  private static Provenance stating(
-      Provenance whole,
-      Provenance.Step step,
-      Provenance.File file,
-      List<Provenance.File> subjects) {
-    var given = List.of(new Provenance.Given(file.name(), file.digest(), "ada"));
-    return new Provenance(subjects, List.of(step), given, whole.bundles(), List.of(), Map.of());
-  }
-
   /** A step of the run r that reads the content of {@link #PART} under a name. */
   private Provenance ofStep(String step, String item, String name) {
     log.step("r", step, List.of("split"), item, List.of(file(name, "a part")));
@@ -443,70 +365,8 @@ final class ResultHistoryTest {
     log.succeed("job.j.1-2", result, outputs);
   }
 
-  private static Scheduling awaiting(String... tasks) {
-    return new Scheduling(0, 0, null, Stream.of(tasks).map(TaskId::new).toList(), 0, List.of());
-  }
-
-  /** The run r1: split, a count for each of two parts, and a sum of the second count. */
-  private void pipeline(boolean listed) {
-    List<TaskFile> parts = List.of(file("p0", "p0"), file("p1", "p1"));
-    List<TaskFile> counts = List.of(file("p1/stdout", "count of p1"));
-    log.submit("r1", ADA, body("run", List.of(BOOK), Scheduling.NONE));
-    log.step("r1", "split", List.of(), "", List.of(BOOK));
-    log.succeed("split--r1", "", listed ? log.listed(parts) : parts);
-    for (TaskFile part : parts) {
-      log.step("r1", "count", List.of("split"), part.name(), List.of(part));
-      log.succeed("count-" + part.name() + "-r1", "count of " + part.name(), List.of());
-    }
-    log.step("r1", "sum", List.of("count"), "", listed ? log.listed(counts) : counts);
-    log.succeed("sum--r1", "", List.of(TOTAL));
-    log.succeed("r1", "", List.of(TOTAL));
-  }
-
-  private void after(String id, String predecessor, List<TaskFile> files) {
-    TaskId awaited = new TaskId(predecessor);
-    log.submit(id, ADA, body(id, List.of(), awaiting(predecessor)));
-    log.task(id, ADA, new TaskEvent.PredecessorSucceeded(awaited, files));
-    log.succeed(id, "", List.of(TOTAL));
-  }
-
-  private void submit(String id, Cause cause, NetworkTask body, byte[] input, boolean erasable) {
-    var task =
-        new NetworkTask.RunComponent(
-            FileJournal.BOOKS, VersionRange.ANY, body.work().withInput(input));
-    log.task(
-        id,
-        cause,
-        new TaskEvent.Submitted(
-            new TaskId(id), task, Envelope.GENESIS, cause, erasable ? new byte[1] : null));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(UTF_8);
-  }
-
-  private Provenance ofFile(TaskFile file) {
-    return ask(new AuditQuery.Attest(true, file.digest().hex(), true, true, ADMIN), false);
-  }
-
-  private Provenance ofTask(String id) {
-    return ask(new AuditQuery.Attest(false, id, true, true, ADMIN), false);
-  }
-
   private Provenance limited(String token, String component, String task) {
     Principal asker = new Principal(token, Role.VIEWER, List.of(component), "");
     return ask(new AuditQuery.Attest(false, task, true, true, asker), false);
-  }
-
-  private Provenance ask(AuditQuery.Attest query, boolean listsExpired) {
-    return log.ask(query, listsExpired, JournalAudit.Unsigned.class).history();
-  }
-
-  private int check(Provenance history) {
-    return ProvenanceCheck.against(history, log, FileJournal.ROOT.publicKeys());
-  }
-
-  private static List<String> ids(Provenance history) {
-    return history.steps().stream().map(Provenance.Step::id).toList();
   }
 }
