@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -92,11 +94,14 @@ final class SamplesEndToEnd {
             words(
                 "pipelines run WORK/ours/pipeline.yaml --publish WORK/ours/program --strict"
                     + " --file WORK/ours/data --output-dir WORK/ours/out --overwrite"));
-    return RAN.matcher(said)
+    // A slow run also prints its progress, so only the last count of a step is final.
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    RAN.matcher(said)
         .results()
         .filter(step -> !step.group(1).equals("succeeded"))
-        .flatMap(
-            step -> Collections.nCopies(Integer.parseInt(step.group(2)), step.group(1)).stream())
+        .forEach(step -> counts.put(step.group(1), Integer.valueOf(step.group(2))));
+    return counts.entrySet().stream()
+        .flatMap(step -> Collections.nCopies(step.getValue(), step.getKey()).stream())
         .toList();
   }
 
