@@ -42,6 +42,8 @@ final class ScriptedNode implements AutoCloseable {
     var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", exchange -> answer(exchange, script));
+    // A client probes a slow node, which the script must not see.
+    server.createContext("/health/live", exchange -> answer(exchange, (_, _) -> Map.of()));
     server.setExecutor(Thread::startVirtualThread);
     server.start();
   }

@@ -314,20 +314,62 @@ final class HttpApiTest {
     CountDownLatch latch = new CountDownLatch(1);
     fleet.hold(latch);
     HttpRequest list = request("/v1/nodes", "vic").build();
-    var held =
-        Stream.of(1, 2)
+    var answers =
+        Stream.of(1, 2, 3)
             .map(each -> client.sendAsync(list, HttpResponse.BodyHandlers.ofString()))
             .toList();
-    Awaitility.await()
-        .untilAsserted(
-            () -> {
-              HttpResponse<String> response = get("/health/live", "");
-              assertThat(response.statusCode()).isEqualTo(429);
-              assertThat(response.headers().firstValue("Retry-After")).contains("1");
-            });
+    Awaitility.await().until(() -> answers.stream().anyMatch(CompletableFuture::isDone));
+    HttpResponse<String> response = get("/health/live", "");
+    assertThat(response.statusCode()).isEqualTo(429);
+    assertThat(response.headers().firstValue("Retry-After")).contains("1");
     latch.countDown();
-    assertThat(held.stream().map(CompletableFuture::join).map(HttpResponse::statusCode))
-        .containsOnly(200);
+    assertThat(answers.stream().map(CompletableFuture::join).map(HttpResponse::statusCode))
+        .containsExactlyInAnyOrder(200, 200, 429);
+  }
+
+  @Test
+  void wait_ofOneRequest_keepsNoOtherOut() throws Exception {
+    CompletableFuture<Duration> waiting = new CompletableFuture<>();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    fleet.waits(
+        (_, limit) -> {
+          waiting.complete(limit);
+          ended.join();
+        });
+    assertThat(submissionBesideARequest("?wait=1min", waiting, ended)).isEqualTo(200);
+    assertThat(waiting).isCompletedWithValue(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void delay_ofASubmission_keepsNoOtherRequestOut() throws Exception {
+    CompletableFuture<Void> delayed = new CompletableFuture<>();
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    fleet.delays(
+        () -> {
+          delayed.complete(null);
+          due.join();
+        });
+    assertThat(submissionBesideARequest("", delayed, due)).isEqualTo(200);
+  }
+
+  /** The status of a submission during whose pause another request takes the only permit. */
+  private int submissionBesideARequest(
+      String query, CompletableFuture<?> paused, CompletableFuture<Void> resume) throws Exception {
+    api.close();
+    HttpSettings settings = new HttpSettings("127.0.0.1", 0, Set.of(), 1, 1);
+    api = HttpApi.start(settings, TOKENS, Routes.over(fleet.api()));
+    var answer =
+        client.sendAsync(
+            request("/v1/tasks" + query, "olga")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"id\":\"a\"}"))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    assertThat(paused).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(get("/v1/nodes", "vic").statusCode()).isEqualTo(200);
+    assertThat(answer).isNotDone();
+    resume.complete(null);
+    assertThat(answer.join().body()).contains("\"name\":\"a\"");
+    return answer.join().statusCode();
   }
 
   @Test
