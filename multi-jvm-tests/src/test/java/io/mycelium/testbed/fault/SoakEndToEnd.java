@@ -68,6 +68,7 @@ final class SoakEndToEnd {
       var _ = Ticks.publish(fleet);
       RaftCounters.install(fleet);
       ImagePipeline.install(fleet);
+      LongPrograms.install(fleet);
       WebService.install(fleet);
       new WebService(fleet).awaitWhole();
     }

@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** One part of a soak run: faults under all loads, and then every check. */
 final class SoakPart {
@@ -59,6 +60,8 @@ final class SoakPart {
         pipeline(number, (int) JOB_PER_ROUND.multipliedBy(rounds).dividedBy(ImagePipeline.ITEM));
     // Also brings the image to every node, before the disks are measured.
     pipeline.awaitEachNode();
+    LongPrograms programs = new LongPrograms(fleet, "part-%d-long".formatted(number));
+    programs.start().forEach(task -> tasks.acknowledged().put(task, "submitted"));
     tasks.begin();
     TickJob job =
         TickJob.submit(
@@ -78,6 +81,8 @@ final class SoakPart {
     Map<String, Long> counters = raft.awaitWrites();
     web.awaitWhole();
     report("has a whole service and Raft group");
+    Map<String, Number> load = new TreeMap<>(programs.stopAndJudge());
+    report("has ended its long programs: " + load);
     var _ = job.awaitEnd();
     judge(pipeline);
     // Before the checkers, which wake every task's entity.
@@ -89,9 +94,8 @@ final class SoakPart {
     tasks.acknowledged().putAll(earlier.tasks());
     tasks.judge(done);
     report("has passed the checkers");
-    Map<String, Number> load;
     try (EventLog log = fleet.openLog()) {
-      load =
+      load.putAll(
           Map.of(
               "seconds",
               Duration.between(done.getFirst().from(), done.getLast().until()).toSeconds(),
@@ -104,7 +108,7 @@ final class SoakPart {
               "requests",
               web.sent(),
               "requests answered",
-              web.answered());
+              web.answered()));
     }
     List<SoakProgress.Part> parts = new ArrayList<>(earlier.parts());
     parts.add(new SoakProgress.Part(RandomFaults.fired(done), load, before, after));
