@@ -113,8 +113,24 @@ public interface Steps {
    * @param own whether this run has started it since its submission or latest retry
    * @param reason why it has failed or can't start, or why an earlier task is not reused
    * @param outputs files or lists; of a task that wrote none, its result as the file {@code stdout}
+   * @param startedMs when an earlier run's task that has succeeded began to run, since the epoch;
+   *     otherwise 0. Since API 0.1.3
+   * @param unfinishedRerun if such a task was a {@linkplain Step#rerun rerun} by a run that has not
+   *     succeeded, a name of that run's request; otherwise empty. Since API 0.1.3
    */
-  record Status(State state, String task, boolean own, String reason, List<Entry> outputs) {}
+  record Status(
+      State state,
+      String task,
+      boolean own,
+      String reason,
+      List<Entry> outputs,
+      long startedMs,
+      String unfinishedRerun) {
+    /** The status of any task but an earlier run's that has succeeded. */
+    public Status(State state, String task, boolean own, String reason, List<Entry> outputs) {
+      this(state, task, own, reason, outputs, 0, "");
+    }
+  }
 
   /**
    * The progress of a step.

@@ -162,6 +162,7 @@ final class Runner {
       if (!dryRun) {
         StepChanges.warning(step, fleet).ifPresent(warnings::add);
       }
+      step.earlier.warning(name).ifPresent(warnings::add);
       if (!step.killed.isEmpty()) {
         warnings.add(
             new Warnings.Warning(

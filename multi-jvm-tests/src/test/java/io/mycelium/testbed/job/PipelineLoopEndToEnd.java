@@ -82,6 +82,38 @@ final class PipelineLoopEndToEnd {
   }
 
   @Test
+  void rerun_thatFails_makesLaterRunsWarnOfTheOlderResults_untilOneSucceeds() throws IOException {
+    // The state folder stands for software on the node, which reuse does not notice.
+    program(
+        "mixed",
+        """
+        cd "$MYCELIUM_STATE"
+        if [ -n "$MYCELIUM_INPUT_TOOL" ]; then echo "$MYCELIUM_INPUT_TOOL" >tool; exit; fi
+        [ "$(cat tool "$MYCELIUM_INPUTS"/*)" != "$(printf 'broken\\nb')" ] && cat tool
+        """);
+    Files.writeString(
+        work.resolve("mixed.yaml"), "steps: {s: {run: mixed/main, each: input/*, parallel: 1}}");
+    Files.writeString(work.resolve("a"), "a");
+    Files.writeString(work.resolve("b"), "b");
+    String onlyA = "pipelines run WORK/mixed.yaml --file WORK/a";
+    String both = onlyA + " --file WORK/b";
+    verbs.done(words("publish WORK/mixed"));
+    verbs.done(words("run mixed main tool=old"));
+    verbs.done(words(both));
+    verbs.done(words(onlyA + " --rerun s"));
+    assertThat(verbs.done(words(both + " --strict"))).contains("s: 2 reused");
+
+    verbs.done(words("run mixed main tool=broken"));
+    verbs.refused(words(both + " --rerun s"));
+    assertThat(verbs.refused(words(both + " --strict")))
+        .contains("step s mixes", "older results of these items: b;", "--rerun s");
+
+    verbs.done(words("run mixed main tool=new"));
+    verbs.done(words(both + " --rerun s"));
+    assertThat(verbs.done(words(both + " --strict"))).contains("s: 2 reused");
+  }
+
+  @Test
   void schedule_ofAWrongPipeline_isRefused() throws IOException {
     Files.writeString(work.resolve("wrong.yaml"), "steps: {a: {run: absent/main}}");
 

@@ -37,6 +37,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.job.FollowedJobs;
 import io.mycelium.node.api.job.Launches;
 import io.mycelium.node.api.job.StepAdmission;
+import io.mycelium.node.api.reuse.Reruns;
 import io.mycelium.node.api.reuse.RunRecords;
 import io.mycelium.node.api.reuse.SharedTasks;
 import io.mycelium.node.api.reuse.TaskSearch.Wanted;
@@ -302,12 +303,11 @@ public final class StepPorts {
       return bounded(
           IntStream.range(0, found.size())
               .boxed()
-              .gather(
-                  Gatherers.mapConcurrent(AT_ONCE, i -> take(run.id(), step, () -> taken.apply(i))))
+              .gather(Gatherers.mapConcurrent(AT_ONCE, i -> take(run, step, () -> taken.apply(i))))
               .toList());
     }
 
-    private Status take(TaskId run, Step step, Supplier<SharedTasks.Found> taken) {
+    private Status take(StepAdmission.Run run, Step step, Supplier<SharedTasks.Found> taken) {
       SharedTasks.Found found;
       try {
         found = taken.get();
@@ -321,7 +321,7 @@ public final class StepPorts {
         if (result == null) {
           return status(Launch.delayed("the earlier task is erased"), "", false, outputs);
         }
-        claim(run, result);
+        claim(run.id(), result);
         outputs =
             new ArrayList<>(
                 ListedFiles.entries(FollowedJobs.passedOn(task.outputs(), result, files)));
@@ -329,6 +329,16 @@ public final class StepPorts {
             && StoredTask.printed(task.outputs(), result).isEmpty()) {
           files.write(List.of(result));
           outputs.add(StoredTask.asFile(result).entry().named("./stdout"));
+        }
+        if (!found.isOwn()) {
+          return new Status(
+              State.SUCCEEDED,
+              found.task().value(),
+              false,
+              found.launch().reason(),
+              outputs,
+              task.startedMs(),
+              Reruns.unfinished(task, run.principal(), runs::find));
         }
       }
       return status(found.launch(), found.task().value(), found.isOwn(), outputs);
