@@ -35,7 +35,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private static final Duration MAX_CHECK_INTERVAL = Duration.ofMillis(200);
 
   /** Measuring a program that ends before this age would cost about as much as running it. */
-  static final Duration UNMEASURED = Duration.ofMillis(100);
+  private static final Duration UNMEASURED = Duration.ofMillis(100);
 
   /** A process that a signal has ended has this status plus the signal's number. */
   static final int SIGNALS = 128;

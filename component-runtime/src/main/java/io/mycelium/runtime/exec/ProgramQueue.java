@@ -35,7 +35,7 @@ final class ProgramQueue {
 
   /** Two for each processor: one runs while the other waits for the kernel or the disk. */
   private final StartPace pace =
-      new StartPace(2 * Runtime.getRuntime().availableProcessors(), ProgramAttempt.UNMEASURED);
+      new StartPace(2 * Runtime.getRuntime().availableProcessors(), SupervisedProcess.YOUNG);
 
   private boolean isPolling;
   private int maxRunning;

@@ -20,11 +20,8 @@ import org.jspecify.annotations.Nullable;
  * one is handed to the watcher, and is adoptable from then on. Only the attempt's thread uses this.
  */
 final class SupervisedProcess implements ProgramProcess {
-  /**
-   * Starting the watcher would add much to the cost of a program that ends before this age. On a
-   * busy machine, even the shortest program takes over 0.1 s.
-   */
-  private static final Duration YOUNG = Duration.ofMillis(500);
+  /** Starting the watcher would add much to the cost of a program that ends before this age. */
+  static final Duration YOUNG = Duration.ofMillis(100);
 
   /** A pipe with this much will soon block its writer. */
   private static final int FULL_PIPE_BYTES = 32 << 10;
@@ -35,7 +32,6 @@ final class SupervisedProcess implements ProgramProcess {
   private final Supervision supervision;
   private final AttemptRecord.Marks marks;
   private final Deadline youth = Deadline.after(YOUNG);
-  private final Deadline unmeasured = Deadline.after(ProgramAttempt.UNMEASURED);
 
   /** The supervisor's shell; null if an earlier JVM has started it. */
   private final @Nullable Process child;
@@ -43,7 +39,6 @@ final class SupervisedProcess implements ProgramProcess {
   private @Nullable AttemptOutput output;
   private List<LogSpool> spools = List.of();
   private boolean broken;
-  private Optional<Supervisor> started = Optional.empty();
 
   SupervisedProcess(Supervision supervision, AttemptRecord.Marks marks, @Nullable Process child) {
     this.supervision = supervision;
@@ -109,13 +104,11 @@ final class SupervisedProcess implements ProgramProcess {
   }
 
   private void handOverIfDue(Process shell) throws IOException {
-    boolean isDue =
-        youth.isOver() || isFull(shell.getInputStream()) || isFull(shell.getErrorStream());
-    // Limits and cancellation need the sandbox's processes before the watcher does.
-    if (started.isEmpty() && (isDue || unmeasured.isOver())) {
-      started = Supervisor.of(ProcessId.of(shell.pid()));
+    if (!youth.isOver() && !isFull(shell.getInputStream()) && !isFull(shell.getErrorStream())) {
+      return;
     }
-    if (isDue && started.isPresent()) {
+    Optional<Supervisor> started = Supervisor.of(ProcessId.of(shell.pid()));
+    if (started.isPresent()) {
       AttemptOutput to = Objects.requireNonNull(output);
       supervision.declare(started.get(), marks, to.maxStdoutBytes());
       spools = to.spools(supervision.node()::loggedLines);
@@ -148,7 +141,7 @@ final class SupervisedProcess implements ProgramProcess {
 
   @Override
   public Optional<ProcessHandle> handle() {
-    return supervisor().or(() -> started).flatMap(found -> found.sandbox().handle());
+    return supervisor().flatMap(started -> started.sandbox().handle());
   }
 
   @Override
