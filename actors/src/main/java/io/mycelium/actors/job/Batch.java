@@ -118,9 +118,14 @@ public record Batch(String request, long timeLimitMs, byte[] input, List<Member>
       return byNumber.getOrDefault(number, List.of());
     }
 
+    /** The files that all items share. */
+    public List<TaskFile> shared() {
+      return own(0);
+    }
+
     /** The item's own files, and the files that all items share. */
     public List<TaskFile> all(int number) {
-      return Stream.concat(own(0).stream(), own(number).stream()).toList();
+      return Stream.concat(shared().stream(), own(number).stream()).toList();
     }
   }
 }

@@ -25,7 +25,7 @@ public final class FreshlyVerified {
 
   private record Stamp(@Nullable Object file, long bytes, FileTime written) {}
 
-  private record Verified(List<Stamp> files, long untilNanos) {}
+  private record Verified(List<Stamp> files, long atNanos) {}
 
   private final LongSupplier nanos;
   private final Map<Digest, Verified> bundles = new ConcurrentHashMap<>();
@@ -37,27 +37,22 @@ public final class FreshlyVerified {
 
   /** Records that all of these files were hashed. */
   public void note(Digest root, List<Path> files) throws IOException {
-    note(root, files, Duration.ZERO);
-  }
-
-  /** The same with an entry that is valid for this much longer. */
-  public void note(Digest root, List<Path> files, Duration longer) throws IOException {
     long now = nanos.getAsLong();
-    bundles.values().removeIf(each -> now - each.untilNanos() > 0);
-    bundles.put(root, new Verified(stamps(files), now + HOLDS.plus(longer).toNanos()));
+    bundles.values().removeIf(each -> now - each.atNanos() > HOLDS.toNanos());
+    bundles.put(root, new Verified(stamps(files), now));
   }
 
   /** The caller has changed the times of these files, but not their bytes. */
   public void restamp(Digest root, List<Path> files) throws IOException {
     List<Stamp> now = stamps(files);
-    bundles.computeIfPresent(root, (_, known) -> new Verified(now, known.untilNanos()));
+    bundles.computeIfPresent(root, (_, known) -> new Verified(now, known.atNanos()));
   }
 
   /** Whether these files were hashed recently and have not changed since. */
   public boolean holds(Digest root, List<Path> files) throws IOException {
     Verified known = bundles.get(root);
     return known != null
-        && nanos.getAsLong() - known.untilNanos() <= 0
+        && nanos.getAsLong() - known.atNanos() <= HOLDS.toNanos()
         && known.files().equals(stamps(files));
   }
 

@@ -1,21 +1,17 @@
 package io.mycelium.distribution.file;
 
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.cache.FreshlyVerified;
 import io.mycelium.distribution.download.Progress;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,16 +25,13 @@ import org.slf4j.LoggerFactory;
 final class FileChecks {
   private static final Logger LOG = LoggerFactory.getLogger(FileChecks.class);
 
-  /** A check holds a second longer for this many bytes, so that most time is left for the work. */
-  private static final long BYTES_PER_SECOND_HELD = 16 << 20;
-
   private final FileFolder folder;
-  private final FreshlyVerified fresh;
+  private final RecentChecks recent;
   private final Map<Digest, CountDownLatch> running = new ConcurrentHashMap<>();
 
   FileChecks(FileFolder folder) {
     this.folder = folder;
-    this.fresh = new FreshlyVerified(() -> TimeUnit.MILLISECONDS.toNanos(folder.nowMs()));
+    this.recent = new RecentChecks(folder::path, folder::nowMs);
   }
 
   /** Whether a copy is sound by a recent check, by its checksums, or else by its digest. */
@@ -72,20 +65,27 @@ final class FileChecks {
     }
   }
 
-  boolean isFresh(Digest digest) {
+  private boolean isFresh(Digest digest) {
     synchronized (folder) {
-      try {
-        return fresh.holds(digest, List.of(folder.path(digest)));
-      } catch (IOException _) {
-        // The check that follows reports the failure.
-        return false;
-      }
+      return recent.isFresh(digest);
     }
   }
 
-  /** The caller has changed the times of a fresh copy, and holds the folder's lock. */
-  void restamp(Digest digest) throws IOException {
-    fresh.restamp(digest, List.of(folder.path(digest)));
+  /** See {@link RecentChecks#changeMetadata}. */
+  void changeMetadata(Digest digest, RecentChecks.Change change) throws IOException {
+    synchronized (folder) {
+      recent.changeMetadata(digest, change);
+    }
+  }
+
+  /** A small copy is hashed before each use, so its checks are not recorded. */
+  private RecentChecks.Check begin(Digest digest, long sizeBytes) {
+    if (sizeBytes <= FileChunks.USUAL_BYTES) {
+      return new RecentChecks.Check();
+    }
+    synchronized (folder) {
+      return recent.begin(digest);
+    }
   }
 
   private boolean hasItsChecksums(StoredFile file, Progress progress) {
@@ -96,6 +96,7 @@ final class FileChecks {
       return false;
     }
     try {
+      RecentChecks.Check check = begin(file.digest(), file.sizeBytes());
       ChunkHash chunks = new ChunkHash(file.sizeBytes(), false);
       FileHash.read(path, chunks::update, progress);
       synchronized (folder) {
@@ -103,7 +104,7 @@ final class FileChecks {
             Arrays.equals(chunks.lists().checksums(), expected)
                 && isSame(FileFolder.attributes(path), before.get());
         if (isSound) {
-          noteFresh(file);
+          recent.pass(check, file);
         }
         return isSound;
       }
@@ -118,7 +119,7 @@ final class FileChecks {
     return now.isPresent() && Objects.equals(now.get().fileKey(), read.fileKey());
   }
 
-  /** Hashes a copy and mends its lists, or deletes it; {@code digests} also adds that list. */
+  /** Hashes a copy and rewrites its lists, or deletes it; {@code digests} also adds that list. */
   boolean verify(Digest digest, boolean digests, Progress progress) {
     Path path = folder.path(digest);
     Optional<BasicFileAttributes> before = FileFolder.attributes(path);
@@ -126,11 +127,12 @@ final class FileChecks {
       return false;
     }
     try {
+      RecentChecks.Check check = begin(digest, before.get().size());
       FileHash hash =
           new FileHash(before.get().size(), digests || ChunkList.digests(path).exists());
       FileHash.read(path, hash::update, progress);
       synchronized (folder) {
-        return verified(digest, before.get(), hash);
+        return verified(check, digest, before.get(), hash);
       }
     } catch (NoSuchFileException e) {
       return false;
@@ -139,7 +141,8 @@ final class FileChecks {
     }
   }
 
-  private boolean verified(Digest digest, BasicFileAttributes read, FileHash hash)
+  private boolean verified(
+      RecentChecks.Check check, Digest digest, BasicFileAttributes read, FileHash hash)
       throws IOException {
     Optional<BasicFileAttributes> now = FileFolder.attributes(folder.path(digest));
     if (!isSame(now, read)) {
@@ -149,7 +152,7 @@ final class FileChecks {
     if (read.size() <= StoredFile.MAX_BYTES) {
       StoredFile file = hash.finish();
       if (file.digest().equals(digest)) {
-        noteVerified(file, hash.lists());
+        noteVerified(check, file, hash.lists());
         return true;
       }
     }
@@ -159,21 +162,19 @@ final class FileChecks {
     return false;
   }
 
-  /** Records that the copy has its digest. The caller holds the folder's lock. */
+  /** Records that a new copy has its digest. The caller holds the folder's lock. */
   void noteVerified(StoredFile file, ChunkHash.Lists lists) throws IOException {
+    noteVerified(begin(file.digest(), file.sizeBytes()), file, lists);
+  }
+
+  private void noteVerified(RecentChecks.Check check, StoredFile file, ChunkHash.Lists lists)
+      throws IOException {
     if (!FileChunks.isSmall(file)) {
       Path path = folder.path(file.digest());
       ChunkList.checksums(path).write(lists.checksums(), folder::newDraft);
       ChunkList.digests(path).write(lists.digests(), folder::newDraft);
-      noteFresh(file);
+      recent.pass(check, file);
     }
-  }
-
-  private void noteFresh(StoredFile file) throws IOException {
-    fresh.note(
-        file.digest(),
-        List.of(folder.path(file.digest())),
-        Duration.ofSeconds(file.sizeBytes() / BYTES_PER_SECOND_HELD));
   }
 
   /** See {@link FileFolder#chunks}. */

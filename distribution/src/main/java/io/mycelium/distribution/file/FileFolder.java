@@ -334,12 +334,8 @@ public final class FileFolder {
       return copy;
     }
     try {
-      boolean verified = checks.isFresh(digest);
       noteStored(copy.get());
-      setTimes(path(digest), copy.get().keptAtMs());
-      if (verified) {
-        checks.restamp(digest);
-      }
+      checks.changeMetadata(digest, () -> setTimes(path(digest), copy.get().keptAtMs()));
     } catch (IOException e) {
       throw FileStoreException.io("renew file " + digest, e);
     }
@@ -371,6 +367,11 @@ public final class FileFolder {
   /** The files that work on this node is about to name. */
   public FileClaims claims() {
     return claims;
+  }
+
+  /** The links by which programs read the copies. */
+  public FileLinks links() {
+    return new FileLinks(this, checks);
   }
 
   /** The record of the copies that this node has deleted. */

@@ -46,6 +46,9 @@ public interface FileStore {
   /** The claims that protect this node's new files from erasures. Claim a file before keep. */
   FileClaims claims();
 
+  /** The links by which programs read this node's copies. Fetch a file first. */
+  FileLinks links();
+
   /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
   default void keepAll(List<StoredFile> files) {
     keep(files);

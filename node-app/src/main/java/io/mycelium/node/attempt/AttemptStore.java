@@ -11,6 +11,7 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileLinks;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
@@ -23,10 +24,8 @@ import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -62,6 +61,17 @@ public final class AttemptStore {
 
     NoRoomHere(FileStoreException cause) {
       super(cause.getMessage(), cause);
+    }
+  }
+
+  /** An input has changed while its program could read it. */
+  static final class DamagedInput extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedInput(String name) {
+      super(
+          "the node's copy of the input '%s' was damaged while the program ran, so the result is discarded; run the work again, and check the node's disk"
+              .formatted(name));
     }
   }
 
@@ -159,10 +169,7 @@ public final class AttemptStore {
    * @param link whether the attempt may get the store's own files, because it can't change them
    */
   void stage(List<TaskFile> packed, AttemptFolders folders, boolean link, Steps steps) {
-    List<TaskFile> inputs = new ArrayList<>();
-    patiently(
-        () -> inputs.addAll(ListedFiles.expand(packed, files::read)),
-        why -> steps.progress(0, why));
+    List<TaskFile> inputs = expand(packed, why -> steps.progress(0, why));
     long copiedBytes = link ? 0 : inputs.stream().mapToLong(TaskFile::sizeBytes).sum();
     if (copiedBytes > 0) {
       patiently(() -> copies.reserve(folders.root(), copiedBytes), why -> steps.progress(0, why));
@@ -178,7 +185,7 @@ public final class AttemptStore {
           (done, all) ->
               steps.progress(0, "%s: %d of %d MiB".formatted(step, done >> 20, all >> 20));
       patiently(
-          () -> place(files.fetch(input.content(), bytes), folders, input.name(), link),
+          () -> place(files.fetch(input.content(), bytes), folders, input, link),
           why -> steps.progress(0, step + ": " + why));
     }
     steps.progress(0, "");
@@ -189,25 +196,39 @@ public final class AttemptStore {
     files.prefetch(TaskFile.contents(inputs));
   }
 
-  private static void place(Path stored, AttemptFolders folders, String name, boolean link) {
+  private List<TaskFile> expand(List<TaskFile> packed, Consumer<String> waits) {
+    List<TaskFile> inputs = new ArrayList<>();
+    patiently(() -> inputs.addAll(ListedFiles.expand(packed, files::read)), waits);
+    return inputs;
+  }
+
+  private void place(Path stored, AttemptFolders folders, TaskFile input, boolean link) {
     try {
-      Path target = folders.input(name);
-      if (!link || !linked(target, stored)) {
-        Files.copy(stored, target);
+      Path target = folders.input(input.name());
+      if (!link || !files.links().add(input.content(), target)) {
+        Files.setPosixFilePermissions(Files.copy(stored, target), FileLinks.READ_ONLY);
       }
-      Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("r--r--r--"));
     } catch (IOException | UncheckedIOException e) {
-      throw FileStoreException.io("write the input '%s'".formatted(name), e);
+      throw FileStoreException.io("write the input '%s'".formatted(input.name()), e);
     }
   }
 
-  /** A link fails across file systems, and when a file has too many. */
-  private static boolean linked(Path target, Path stored) throws IOException {
-    try {
-      Files.createLink(target, stored);
-      return true;
-    } catch (FileSystemException e) {
-      return false;
+  /**
+   * Checks the linked inputs of a program that has succeeded, and takes them out of its folder.
+   *
+   * @throws DamagedInput if its result must not be used
+   */
+  void confirm(List<TaskFile> packed, AttemptFolders folders, Steps steps) {
+    for (TaskFile input : expand(packed, why -> steps.progress(1, why))) {
+      Progress bytes = inSteps(message -> steps.progress(1, "checking an input" + message));
+      try {
+        Path link = folders.inputs().resolve(input.name());
+        if (!files.links().removeIfSound(input.content(), link, bytes)) {
+          throw new DamagedInput(input.name());
+        }
+      } catch (IOException | UncheckedIOException e) {
+        throw FileStoreException.io("check the input '%s'".formatted(input.name()), e);
+      }
     }
   }
 

@@ -77,6 +77,9 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
   /** Whether the item that the slot ran last is among the results. */
   private volatile boolean isRecorded;
 
+  /** Whether the results have an item whose shared inputs have not passed their last check. */
+  private volatile boolean isUnconfirmed;
+
   private volatile Deadline nextReport = Deadline.after(CHECK_EVERY);
 
   /** The call has its folder; {@code link} is as in {@link AttemptStore#stage}. */
@@ -113,6 +116,10 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     }
     if (isCancelled) {
       task.cancelled();
+      return;
+    }
+    if (isUnconfirmed) {
+      task.failed(FailureCode.marked(StoredAttempt.INPUTS_UNAVAILABLE, obstacle));
       return;
     }
     if (index < batch.items().size()) {
@@ -173,24 +180,33 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     if (how instanceof TaskOutcome.Cancelled) {
       isCancelled = true;
       results.logStdout(number(), new StdoutFile(folder), false);
-    } else if (obstacle.isEmpty() && !isRecorded) {
-      record(how);
+    } else {
+      confirm(inputs.shared());
+      isUnconfirmed = false;
+      if (obstacle.isEmpty() && !isRecorded) {
+        confirm(inputs.own(number()));
+        record(how);
+      }
     }
     FileTree.delete(folder);
   }
 
   private void stage(List<TaskFile> files) {
-    store.stage(
-        files,
-        folders,
-        link,
-        (_, text) -> {
-          if (isCancelled) {
-            throw new CancellationException("cancelled");
-          }
-          message = text;
-          report();
-        });
+    store.stage(files, folders, link, (_, text) -> step(text));
+  }
+
+  private void confirm(List<TaskFile> files) {
+    if (link) {
+      store.confirm(files, folders, (_, text) -> step(text));
+    }
+  }
+
+  private void step(String text) {
+    if (isCancelled) {
+      throw new CancellationException("cancelled");
+    }
+    message = text;
+    report();
   }
 
   private synchronized void startClock() {
@@ -286,6 +302,8 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
       if (outputs == null) {
         return Optional.empty();
       }
+      confirm(own);
+      isUnconfirmed = true;
       record(how, outputs);
       if (index == batch.items().size() || !mayGoOn()) {
         return Optional.empty();
@@ -294,7 +312,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
         Files.delete(output);
       }
       for (TaskFile input : own) {
-        Files.delete(folders.inputs().resolve(input.name()));
+        Files.deleteIfExists(folders.inputs().resolve(input.name()));
       }
       Files.delete(new StdoutFile(folders.root()).path());
       stage(inputs.own(number()));

@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
 final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(StoredAttempt.class);
 
+  static final String INPUTS_UNAVAILABLE = "inputs-unavailable";
+
   /** An outcome waits no longer for its log, which {@link LateLogs} then records. */
   private static final Duration LOG_LIMIT = Duration.ofSeconds(5);
 
@@ -52,6 +54,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private volatile SlotTasks.Running running = () -> {};
   private volatile @Nullable BatchAttempt batch;
   private volatile boolean isRun;
+  private volatile List<TaskFile> linked = List.of();
   private volatile @Nullable AdoptableAttempt adoptable;
   private boolean cancelled;
   private boolean ended;
@@ -94,6 +97,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   /** Returns at once; {@code link} is as in {@link AttemptStore#stage}. */
   void start(SlotTasks slot, boolean link) {
+    linked = link && !call.batch() ? call.files() : List.of();
     if (isCancelled()) {
       cancelled();
     } else if (call.batch()) {
@@ -125,7 +129,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
           isCancelled()
               ? new TaskOutcome.Cancelled()
               : new TaskOutcome.Failed(
-                  FailureCode.marked("inputs-unavailable", String.valueOf(e.getMessage()))));
+                  FailureCode.marked(INPUTS_UNAVAILABLE, String.valueOf(e.getMessage()))));
     }
   }
 
@@ -262,6 +266,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     boolean isOutput = false;
     try {
       if (how instanceof TaskOutcome.Succeeded) {
+        interruptibly(() -> store.confirm(linked, new AttemptFolders(folder), runner::progress));
         collect(outputs, true);
       } else if (how instanceof TaskOutcome.Failed(String reason) && !call.erasable()) {
         // No event names the outputs of an attempt that is retried, so an erasure would miss them.
@@ -348,7 +353,11 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
           reason + "; its outputs are not stored: " + failure.getMessage());
     }
     String code =
-        failure instanceof IllegalArgumentException ? "invalid-result" : "outputs-not-stored";
+        switch (failure) {
+          case IllegalArgumentException _ -> "invalid-result";
+          case AttemptStore.DamagedInput _ -> INPUTS_UNAVAILABLE;
+          default -> "outputs-not-stored";
+        };
     return new TaskOutcome.Failed(FailureCode.marked(code, String.valueOf(failure.getMessage())));
   }
 

@@ -9,6 +9,7 @@ import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLinks;
 import io.mycelium.distribution.file.FileReader;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
@@ -105,6 +106,11 @@ public final class WorkerFiles implements FileStore {
   @Override
   public void prefetch(Collection<StoredFile> files) {
     downloads.prefetch(files);
+  }
+
+  @Override
+  public FileLinks links() {
+    return folder.links();
   }
 
   @Override

@@ -11,6 +11,7 @@ final class Heard implements SlotTasks.Listener {
   final List<AttemptFiles> stored = new CopyOnWriteArrayList<>();
   volatile String message = "";
   volatile boolean outOfRoom;
+  volatile byte[] result = new byte[0];
 
   @Override
   public void outOfRoom() {
@@ -32,6 +33,7 @@ final class Heard implements SlotTasks.Listener {
 
   @Override
   public void succeeded(byte[] result) {
+    this.result = result;
     end.complete("succeeded");
   }
 

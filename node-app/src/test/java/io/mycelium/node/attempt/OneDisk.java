@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLinks;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
@@ -36,6 +37,11 @@ final class OneDisk implements FileStore {
   @Override
   public StoredFile add(Path file) {
     return disk.add(file);
+  }
+
+  @Override
+  public FileLinks links() {
+    return disk.links();
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileLinks;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
@@ -67,6 +68,11 @@ final class SealedFileKeeperTest {
     @Override
     public StoredFile add(Path file) {
       return own.add(file);
+    }
+
+    @Override
+    public FileLinks links() {
+      return own.links();
     }
 
     @Override

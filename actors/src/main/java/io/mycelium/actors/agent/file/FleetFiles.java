@@ -9,6 +9,7 @@ import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLinks;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
@@ -58,6 +59,11 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
     } catch (FileStoreException _) {
       // The fetch of each file reports the failure.
     }
+  }
+
+  @Override
+  public FileLinks links() {
+    return peers.folder().links();
   }
 
   @Override

@@ -1,0 +1,215 @@
+package io.mycelium.node.attempt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.Batch;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.machine.settings.LogSettings;
+import io.mycelium.node.log.LogFolder;
+import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.exec.StdoutFile;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A copy is changed behind the node's back, and keeps its size and modification time. */
+class DamagedInputTest {
+  private static final int SMALL = 100;
+  private static final int LARGE = 3 << 20;
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final String DISCARDED =
+      "[inputs-unavailable] the node's copy of the input 'in' was damaged while the program ran";
+
+  private final Path root;
+  private final OneDisk files;
+  private final LogFolder logs;
+  private final AttemptStore store;
+  private final AtomicInteger attempts = new AtomicInteger();
+  private volatile Instant now = Instant.parse("2027-01-01T00:00:00Z");
+
+  DamagedInputTest(@TempDir Path root) {
+    this.root = root;
+    var limits = new FileLimits(1 << 30, 0, Duration.ofDays(1), Duration.ZERO);
+    this.files =
+        new OneDisk(new FileFolder(root.resolve("files"), limits, _ -> 1L << 40, () -> now));
+    this.logs =
+        new LogFolder(
+            root.resolve("logs"),
+            new LogSettings(1 << 20, 16 << 20, Duration.ofDays(1)),
+            InstantSource.system());
+    this.store =
+        new AttemptStore(
+            root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0), () -> {});
+  }
+
+  private TaskFile stored(String name, int sizeBytes) throws IOException {
+    return TaskFile.of(name, files.add(Files.write(root.resolve("upload"), new byte[sizeBytes])));
+  }
+
+  private static void damage(Path file) {
+    // The kernel's clock for change times advances in steps.
+    Awaitility.await().pollDelay(Duration.ofMillis(20)).until(() -> true);
+    var _ = file.toFile().setWritable(true);
+    try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+      FileTime modified = Files.getLastModifiedTime(file);
+      bytes.write(1);
+      Files.setLastModifiedTime(file, modified);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path inputOf(SlotTasks.Call call) {
+    return new AttemptFolders(Objects.requireNonNull(call.folder())).inputs().resolve("in");
+  }
+
+  private Heard start(String task, byte[] input, TaskFile file, SlotTasks slot) {
+    Heard heard = new Heard();
+    LeaseHolder holder = new LeaseHolder(new TaskId(task), attempts.incrementAndGet());
+    var plain = new SlotTasks.Call(holder, "op", input, List.of(file), null, 0, false, false);
+    var call =
+        new SlotTasks.Call(
+            holder,
+            "op",
+            input,
+            plain.files(),
+            null,
+            0,
+            false,
+            false,
+            plain.lane(),
+            input.length > 0,
+            0,
+            null);
+    new StoredAttempt(call, heard, store, logs.open(holder), _ -> {}).start(slot, true);
+    var _ = heard.end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(2))
+        .atMost(PATIENCE)
+        .until(() -> Files.notExists(store.folderOf(holder)));
+    return heard;
+  }
+
+  /** Runs a program that gets its input's path and succeeds; returns the attempt's end. */
+  private String run(TaskFile file, Consumer<Path> program) {
+    SlotTasks slot =
+        (call, listener) -> {
+          program.accept(inputOf(call));
+          listener.succeeded(new byte[0]);
+          return () -> {};
+        };
+    return start("t", new byte[0], file, slot).end.join();
+  }
+
+  /** Runs three items in one folder, and damages the input while the second one runs. */
+  private Heard runBatch(TaskFile file) {
+    List<Batch.Member> items =
+        List.of(new Batch.Member(1, null), new Batch.Member(2, null), new Batch.Member(3, null));
+    SlotTasks slot =
+        (call, listener) -> {
+          TaskOutcome success = new TaskOutcome.Succeeded(new byte[0]);
+          int item = 0;
+          do {
+            try {
+              Files.writeString(new StdoutFile(AttemptFolders.in(call.folder()).root()).path(), "");
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+            if (++item == 2) {
+              damage(inputOf(call));
+            }
+          } while (listener.next(success).isPresent());
+          listener.succeeded(new byte[0]);
+          return () -> {};
+        };
+    return start("job.j.1-3", Batch.json(new Batch("", 60_000, new byte[0], items)), file, slot);
+  }
+
+  @Test
+  void copy_thatIsDamagedRightAfterItsCheck_reachesNoProgram() throws IOException {
+    TaskFile file = stored("in", LARGE);
+    assertThat(run(file, _ -> {})).isEqualTo("succeeded");
+
+    damage(files.fetch(file.content(), Progress.NONE));
+
+    assertThat(run(file, _ -> {})).isEqualTo("[inputs-unavailable] absent");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {SMALL, LARGE})
+  void input_thatIsDamagedWhileItsProgramRuns_failsTheAttempt(int sizeBytes) throws IOException {
+    assertThat(run(stored("in", sizeBytes), DamagedInputTest::damage)).startsWith(DISCARDED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void input_whoseCopyIsReplacedMeanwhile_isJudgedByItsOwnBytes(boolean isDamaged)
+      throws IOException {
+    TaskFile file = stored("in", LARGE);
+
+    String end =
+        run(
+            file,
+            input -> {
+              if (isDamaged) {
+                damage(input);
+              }
+              var _ = files.add(root.resolve("upload"));
+            });
+
+    assertThat(end).startsWith(isDamaged ? DISCARDED : "succeeded");
+  }
+
+  @Test
+  void attempts_shareTheCheckOfALargeInput_untilItIsOld() throws IOException {
+    TaskFile file = stored("in", LARGE);
+    Path copy = files.fetch(file.content(), Progress.NONE);
+    // Without its checksums, a check hashes the copy and writes them again.
+    Path checksums = copy.resolveSibling(copy.getFileName() + ".sums");
+    Files.delete(checksums);
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(run(file, _ -> {})).isEqualTo("succeeded");
+    }
+    assertThat(checksums).doesNotExist();
+
+    assertThat(run(file, _ -> now = now.plusSeconds(31))).isEqualTo("succeeded");
+    assertThat(checksums).exists();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {SMALL, LARGE})
+  void batch_whoseSharedInputIsDamaged_reportsNoItem(int sizeBytes) throws IOException {
+    assertThat(runBatch(stored("in", sizeBytes)).end.join()).startsWith(DISCARDED);
+  }
+
+  @Test
+  void batch_leavesAnItemWithADamagedInput_toATaskOfItsOwn() throws IOException {
+    Heard heard = runBatch(stored("#2/in", SMALL));
+
+    assertThat(Batch.outcomes(heard.result)).extracting(Batch.Outcome::number).containsExactly(1);
+  }
+}
