@@ -65,7 +65,7 @@ final class FileChecks {
     }
   }
 
-  private boolean isFresh(Digest digest) {
+  boolean isFresh(Digest digest) {
     synchronized (folder) {
       return recent.isFresh(digest);
     }

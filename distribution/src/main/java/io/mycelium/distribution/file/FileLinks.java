@@ -11,10 +11,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 
-/** The hard links by which programs read the copies of a {@link FileFolder}. Thread-safe. */
+/** Gives programs the files of a {@link FileFolder}, as hard links or as copies. Thread-safe. */
 public final class FileLinks {
-  /** The permissions of an input. */
-  public static final Set<PosixFilePermission> READ_ONLY =
+  private static final Set<PosixFilePermission> READ_ONLY =
       Set.copyOf(PosixFilePermissions.fromString("r--r--r--"));
 
   private final FileFolder folder;
@@ -39,6 +38,32 @@ public final class FileLinks {
     }
   }
 
+  /** Makes a private copy, and fails as unavailable if a large file has changed meanwhile. */
+  public void copy(StoredFile file, Path target) throws IOException {
+    Path stored = folder.path(file.digest());
+    Optional<Object> before = keyOf(stored);
+    Files.setPosixFilePermissions(Files.copy(stored, target), READ_ONLY);
+    if (FileChunks.isSmall(file)
+        || (checks.isFresh(file.digest()) && keyOf(stored).equals(before))
+        || hasDigest(file, target, Progress.NONE)) {
+      return;
+    }
+    Files.delete(target);
+    throw new FileStoreException(
+        FileStoreException.Reason.UNAVAILABLE,
+        "file %s was damaged while it was copied".formatted(file.digest()));
+  }
+
+  /** Deletes a link, if it exists, in a way that keeps the check of a large copy valid. */
+  public void remove(StoredFile file, Path link) throws IOException {
+    // Deleting the last link to a large file takes long, and so must not hold the folder's lock.
+    if (!FileChunks.isSmall(file) && leadsToCopy(file, link)) {
+      change(file, () -> Files.delete(link));
+    } else {
+      Files.deleteIfExists(link);
+    }
+  }
+
   /**
    * Deletes a link that still has the bytes of the file, or is gone already. Returns false, and
    * keeps the link, if it is damaged.
@@ -49,7 +74,7 @@ public final class FileLinks {
     }
     boolean isSound = isSoundCopy(file, link, progress) || hasDigest(file, link, progress);
     if (isSound) {
-      change(file, () -> Files.delete(link));
+      remove(file, link);
     }
     return isSound;
   }
@@ -63,10 +88,12 @@ public final class FileLinks {
   }
 
   private boolean leadsToCopy(StoredFile file, Path link) {
-    Optional<Object> copy =
-        FileFolder.attributes(folder.path(file.digest())).map(BasicFileAttributes::fileKey);
-    return copy.isPresent()
-        && copy.equals(FileFolder.attributes(link).map(BasicFileAttributes::fileKey));
+    Optional<Object> copy = keyOf(folder.path(file.digest()));
+    return copy.isPresent() && copy.equals(keyOf(link));
+  }
+
+  private static Optional<Object> keyOf(Path file) {
+    return FileFolder.attributes(file).map(BasicFileAttributes::fileKey);
   }
 
   private static boolean hasDigest(StoredFile file, Path link, Progress progress)

@@ -11,7 +11,6 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.download.Progress;
-import io.mycelium.distribution.file.FileLinks;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
@@ -169,7 +168,7 @@ public final class AttemptStore {
    * @param link whether the attempt may get the store's own files, because it can't change them
    */
   void stage(List<TaskFile> packed, AttemptFolders folders, boolean link, Steps steps) {
-    List<TaskFile> inputs = expand(packed, why -> steps.progress(0, why));
+    List<TaskFile> inputs = expand(packed, folders, why -> steps.progress(0, why));
     long copiedBytes = link ? 0 : inputs.stream().mapToLong(TaskFile::sizeBytes).sum();
     if (copiedBytes > 0) {
       patiently(() -> copies.reserve(folders.root(), copiedBytes), why -> steps.progress(0, why));
@@ -185,8 +184,7 @@ public final class AttemptStore {
           (done, all) ->
               steps.progress(0, "%s: %d of %d MiB".formatted(step, done >> 20, all >> 20));
       patiently(
-          () -> place(files.fetch(input.content(), bytes), folders, input, link),
-          why -> steps.progress(0, step + ": " + why));
+          () -> place(input, folders, link, bytes), why -> steps.progress(0, step + ": " + why));
     }
     steps.progress(0, "");
   }
@@ -196,17 +194,35 @@ public final class AttemptStore {
     files.prefetch(TaskFile.contents(inputs));
   }
 
-  private List<TaskFile> expand(List<TaskFile> packed, Consumer<String> waits) {
+  private List<TaskFile> expand(
+      List<TaskFile> packed, AttemptFolders folders, Consumer<String> waits) {
     List<TaskFile> inputs = new ArrayList<>();
-    patiently(() -> inputs.addAll(ListedFiles.expand(packed, files::read)), waits);
+    patiently(
+        () -> inputs.addAll(ListedFiles.expand(packed, list -> readList(list, folders))), waits);
     return inputs;
   }
 
-  private void place(Path stored, AttemptFolders folders, TaskFile input, boolean link) {
+  /** The folder keeps a list of inputs, so that {@link #confirm} depends on no other node. */
+  private byte[] readList(StoredFile list, AttemptFolders folders) {
+    try {
+      Path own = folders.root().resolve(list.digest().hex() + ".list");
+      byte[] bytes = Files.exists(own) ? Files.readAllBytes(own) : new byte[0];
+      if (!Digest.of(bytes).equals(list.digest())) {
+        bytes = files.read(list);
+        Files.write(own, bytes);
+      }
+      return bytes;
+    } catch (IOException | UncheckedIOException e) {
+      throw FileStoreException.io("keep the list of inputs", e);
+    }
+  }
+
+  private void place(TaskFile input, AttemptFolders folders, boolean link, Progress bytes) {
+    var _ = files.fetch(input.content(), bytes);
     try {
       Path target = folders.input(input.name());
       if (!link || !files.links().add(input.content(), target)) {
-        Files.setPosixFilePermissions(Files.copy(stored, target), FileLinks.READ_ONLY);
+        files.links().copy(input.content(), target);
       }
     } catch (IOException | UncheckedIOException e) {
       throw FileStoreException.io("write the input '%s'".formatted(input.name()), e);
@@ -219,8 +235,14 @@ public final class AttemptStore {
    * @throws DamagedInput if its result must not be used
    */
   void confirm(List<TaskFile> packed, AttemptFolders folders, Steps steps) {
-    for (TaskFile input : expand(packed, why -> steps.progress(1, why))) {
-      Progress bytes = inSteps(message -> steps.progress(1, "checking an input" + message));
+    List<TaskFile> inputs = expand(packed, folders, why -> steps.progress(1, why));
+    for (int i = 0; i < inputs.size(); i++) {
+      TaskFile input = inputs.get(i);
+      String step = "checking input %d of %d".formatted(i + 1, inputs.size());
+      if ((i + 1) % ADDED_AT_ONCE == 0) {
+        steps.progress(1, step);
+      }
+      Progress bytes = inSteps(message -> steps.progress(1, step + message));
       try {
         Path link = folders.inputs().resolve(input.name());
         if (!files.links().removeIfSound(input.content(), link, bytes)) {
@@ -229,6 +251,17 @@ public final class AttemptStore {
       } catch (IOException | UncheckedIOException e) {
         throw FileStoreException.io("check the input '%s'".formatted(input.name()), e);
       }
+    }
+  }
+
+  /** Takes linked inputs out of a folder unchecked, so that the next attempt needs no new check. */
+  void release(List<TaskFile> inputs, AttemptFolders folders) {
+    try {
+      for (TaskFile input : inputs) {
+        files.links().remove(input.content(), folders.inputs().resolve(input.name()));
+      }
+    } catch (IOException | UncheckedIOException | FileStoreException e) {
+      LOG.debug("the inputs are deleted with their folder", e);
     }
   }
 

@@ -256,6 +256,9 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     if (adoption != null) {
       adoption.endProcesses();
     }
+    if (!(how instanceof TaskOutcome.Succeeded)) {
+      store.release(linked, new AttemptFolders(folder));
+    }
     StdoutFile stdout = new StdoutFile(folder);
     // The log stays open while it may still have to take the standard output.
     CompletableFuture<Void> logged = CompletableFuture.completedFuture(null);

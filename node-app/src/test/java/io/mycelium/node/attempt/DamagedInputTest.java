@@ -1,9 +1,11 @@
 package io.mycelium.node.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.api.TaskId;
@@ -70,8 +72,8 @@ class DamagedInputTest {
   }
 
   private static void damage(Path file) {
-    // The kernel's clock for change times advances in steps.
-    Awaitility.await().pollDelay(Duration.ofMillis(20)).until(() -> true);
+    // The kernel's clock for change times advances in steps of up to 10 ms.
+    Awaitility.await().pollDelay(Duration.ofMillis(20)).until(() -> Files.exists(file));
     var _ = file.toFile().setWritable(true);
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       FileTime modified = Files.getLastModifiedTime(file);
@@ -184,15 +186,59 @@ class DamagedInputTest {
   }
 
   @Test
+  void privateCopy_ofAFileThatChangedSinceItsCheck_isRefused() throws IOException {
+    TaskFile file = stored("in", LARGE);
+    damage(files.fetch(file.content(), Progress.NONE));
+
+    assertThatThrownBy(() -> files.links().copy(file.content(), root.resolve("copy")))
+        .hasMessageEndingWith("was damaged while it was copied");
+    assertThat(root.resolve("copy")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void listedInput_isChecked_afterTheStoreHasLostTheList(boolean isDamaged) throws IOException {
+    List<TaskFile> packed = ListedFiles.pack(List.of(stored("in", SMALL)), 0, this::storeList);
+    assertThat(ListedFiles.hasList(packed)).isTrue();
+
+    String end =
+        run(
+            packed.getFirst(),
+            input -> {
+              if (isDamaged) {
+                damage(input);
+              }
+              files.disk.erase(packed.getFirst().content().digest(), Long.MAX_VALUE);
+            });
+
+    assertThat(files.disk.has(packed.getFirst().content())).isFalse();
+    assertThat(end).startsWith(isDamaged ? DISCARDED : "succeeded");
+  }
+
+  private void storeList(byte[] list) {
+    try {
+      var _ = files.add(Files.write(root.resolve("list"), list));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
   void attempts_shareTheCheckOfALargeInput_untilItIsOld() throws IOException {
     TaskFile file = stored("in", LARGE);
     Path copy = files.fetch(file.content(), Progress.NONE);
     // Without its checksums, a check hashes the copy and writes them again.
     Path checksums = copy.resolveSibling(copy.getFileName() + ".sums");
     Files.delete(checksums);
+    SlotTasks failing =
+        (_, listener) -> {
+          listener.failed("exit 1");
+          return () -> {};
+        };
 
     for (int i = 0; i < 10; i++) {
       assertThat(run(file, _ -> {})).isEqualTo("succeeded");
+      assertThat(start("t", new byte[0], file, failing).end).isCompletedWithValue("exit 1");
     }
     assertThat(checksums).doesNotExist();
 
