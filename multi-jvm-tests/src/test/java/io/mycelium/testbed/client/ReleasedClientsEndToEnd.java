@@ -46,16 +46,35 @@ final class ReleasedClientsEndToEnd {
         git -C '%1$s' archive %2$s docs/operating clients/python | tar -x -C released
         """
             .formatted(fleet.projectHome(), RELEASE_COMMIT));
+    // The release's command line refuses a newer fleet's directory, so it logs in.
+    String config = "MYCELIUM_CONFIG='%s/config'".formatted(fleet.work());
     Shell.program(
         programs.resolve("mycelium"),
-        "MYCELIUM_SKIP_BUILD=1 MYCELIUM_DATA='%s' exec '%s/installed/mycelium' \"$@\""
-            .formatted(fleet.directory(), fleet.work()));
+        "MYCELIUM_SKIP_BUILD=1 %s exec '%s/installed/mycelium' \"$@\""
+            .formatted(config, fleet.work()));
     Shell.program(
         programs.resolve("python3"),
-        "exec env -i PATH=\"$PATH\" HOME=\"$WORK\" PYTHONPATH='%s/released/clients/python/src' MYCELIUM_DATA='%s' /usr/bin/python3 -B \"$@\""
-            .formatted(fleet.work(), fleet.directory()));
+        "exec env -i PATH=\"$PATH\" HOME=\"$WORK\" %s PYTHONPATH='%s/released/clients/python/src' /usr/bin/python3 -B \"$@\""
+            .formatted(config, fleet.work()));
     assertThat(run("mycelium --version")).contains(RELEASE_VERSION);
+    logIn("config", "admin", fleet.verbs().done("token", "create", "admin", "--role", "admin"));
     run("mycelium release install-bundled pipelines");
+  }
+
+  private static void logIn(String config, String name, String token)
+      throws IOException, InterruptedException {
+    Fleet fleet = FLEET.fleet();
+    String address =
+        TestJson.parse(fleet.verbs().done("describe", "node", "node-1", "-o", "json"))
+            .at("/facts/address")
+            .asText();
+    Files.writeString(fleet.work().resolve(name + ".token"), token);
+    run(
+        """
+        MYCELIUM_CONFIG="$WORK/%1$s" MYCELIUM_SKIP_BUILD=1 installed/mycelium login '%2$s' \
+          --name %3$s --token-file %3$s.token --ca-file '%4$s/authority/authority.crt'
+        """
+            .formatted(config, address, name, fleet.directory()));
   }
 
   @Test
@@ -71,27 +90,21 @@ final class ReleasedClientsEndToEnd {
 
   @Test
   void testsOfTheReleasedPythonClient_pass() throws IOException, InterruptedException {
-    String address =
-        TestJson.parse(fleet.verbs().done("describe", "node", "node-1", "-o", "json"))
-            .at("/facts/address")
-            .asText();
+    run("mycelium publish released/clients/python/tests/probe && cp -R config both");
+    logIn(
+        "both",
+        "limited",
+        run("mycelium token create limited --role operator --components probe 2>token.log"));
 
     String output =
         run(
             """
-            mycelium publish released/clients/python/tests/probe
-            mycelium token create admin --role admin >admin.token
-            mycelium token create limited --role operator --components probe >limited.token
-            for name in admin limited; do
-              MYCELIUM_CONFIG="$WORK/config" MYCELIUM_SKIP_BUILD=1 installed/mycelium login '%2$s' \
-                --name $name --token-file $name.token --ca-file '%1$s/authority/authority.crt'
-            done
             reused="$(mycelium run probe echo a=é a1=2 --reuse -o json | grep -oE 'step\\.\\w+\\.1' | sed -n 1p)"
-            TEST_FLEET='%1$s' TEST_CONFIG="$WORK/config" TEST_REUSED_TASK="$reused" \
+            TEST_FLEET='%s' TEST_CONFIG="$WORK/both" TEST_REUSED_TASK="$reused" \
             PYTHONPATH=released/clients/python/src \
             /usr/bin/python3 -B -W error -m unittest discover -v -s released/clients/python/tests
             """
-                .formatted(fleet.directory(), address));
+                .formatted(fleet.directory()));
 
     assertThat(output).containsPattern("Ran [1-9]").endsWith("\nOK\n");
   }
