@@ -24,7 +24,7 @@ public final class BenchRun {
   /** Rows that count faults, which no machine excuses. */
   private static final String FAULTS =
       "leaked class loaders|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain"
-          + "|leases ended before the restart|failed requests during .*";
+          + "|leases ended before the restart|failed requests during .*|.*: work repeated";
 
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =
@@ -34,10 +34,11 @@ public final class BenchRun {
 
   /**
    * Linux reports processor time in steps of 10 ms, and an idle warden may use less than one. No
-   * Paxos round need be lost.
+   * Paxos round need be lost, and no attempt repeated.
    */
   private static final String MAY_BE_ZERO =
-      ".*processor time of a warden|.*, part of the warden|.*lost Paxos rounds.*";
+      ".*processor time of a warden|.*, part of the warden|.*lost Paxos rounds.*"
+          + "|attempts repeated after the restart";
 
   private final Path temp;
   private final Map<String, String> environment = new HashMap<>();
