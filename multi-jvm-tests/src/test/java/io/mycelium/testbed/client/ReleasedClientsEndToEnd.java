@@ -46,19 +46,30 @@ final class ReleasedClientsEndToEnd {
         git -C '%1$s' archive %2$s docs/operating clients/python | tar -x -C released
         """
             .formatted(fleet.projectHome(), RELEASE_COMMIT));
-    // The release's command line refuses a newer fleet's directory, so it logs in.
+    // The release's command line refuses a newer fleet's directory, so it logs in and names keys.
     String config = "MYCELIUM_CONFIG='%s/config'".formatted(fleet.work());
     Shell.program(
         programs.resolve("mycelium"),
-        "MYCELIUM_SKIP_BUILD=1 %s exec '%s/installed/mycelium' \"$@\""
-            .formatted(config, fleet.work()));
+        """
+        case "$1" in
+          publish) set -- "$@" --key '%2$s/author.key' ;;
+          release) set -- "$@" --key '%3$s/root.key' ;;
+        esac
+        MYCELIUM_SKIP_BUILD=1 %1$s exec '%2$s/installed/mycelium' "$@"
+        """
+            .formatted(config, fleet.work(), fleet.directory()));
     Shell.program(
         programs.resolve("python3"),
         "exec env -i PATH=\"$PATH\" HOME=\"$WORK\" %s PYTHONPATH='%s/released/clients/python/src' /usr/bin/python3 -B \"$@\""
             .formatted(config, fleet.work()));
     assertThat(run("mycelium --version")).contains(RELEASE_VERSION);
     logIn("config", "admin", fleet.verbs().done("token", "create", "admin", "--role", "admin"));
-    run("mycelium release install-bundled pipelines");
+    run(
+        """
+        mycelium release install-bundled pipelines
+        mycelium keys generate author
+        for name in line-count books probe; do mycelium release delegate $name author.pub; done
+        """);
   }
 
   private static void logIn(String config, String name, String token)
