@@ -15,11 +15,6 @@ public interface AgentPort {
     return node().equals(node);
   }
 
-  /** Whether the node may run attempts whose renewals can't arrive. Its loss ends their leases. */
-  default boolean isOutOfContact() {
-    return false;
-  }
-
   /** The recipient of commands for the runner that the agent has reported for a leased slot. */
   default ActorRef<RunnerCommand> runner(Lease lease, ActorRef<RunnerCommand> reported) {
     return reported;

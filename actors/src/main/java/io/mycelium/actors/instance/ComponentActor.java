@@ -380,13 +380,16 @@ public final class ComponentActor
 
   private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
     ComponentState stored = draft.state();
-    effects.expireSilent(draft, backlog::renews);
     if (node.atHome() && node.isReconciled()) {
+      effects.expireSilent(draft, backlog::renews);
       effects.repeatOrders(stored);
       effects.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
       effects.prove(draft);
       effects.unloadIdle(draft);
       LoadDecisions.withdraw(draft, id.component(), ports.releases());
+    } else {
+      // The node may run attempts that can't renew their leases yet. Its loss ends the leases.
+      effects.startWatching(stored);
     }
     node.sweep(draft.state());
     return effects.persist(draft).thenRun(this::sleepIfQuiet);

@@ -78,8 +78,8 @@ final class InstanceEffects {
   }
 
   /**
-   * Gives every lease its full time again after a recovery, also after one caused by a failed
-   * write, since the holders may have had to recover too.
+   * Gives every lease its full time again: while the node is unavailable, and after a recovery,
+   * also one caused by a failed write, since the holders may have had to recover too.
    */
   void startWatching(ComponentState state) {
     heard.clear();
@@ -359,9 +359,6 @@ final class InstanceEffects {
   void expireSilent(PendingEvents draft, Predicate<Lease> renewalWaits) {
     long now = ports.nanos().getAsLong();
     List<Lease> live = draft.state().leases();
-    if (ports.hands().isOutOfContact()) {
-      heard.clear();
-    }
     heard.retain(live, now);
     heardHolder.retain(live, now);
     for (Lease lease : live) {

@@ -13,8 +13,6 @@ final class RecordingAgent implements AgentPort {
   private final List<AgentCommand> orders = new CopyOnWriteArrayList<>();
   private final AtomicLong incarnation = new AtomicLong(1);
 
-  private volatile boolean outOfContact;
-
   RecordingAgent(NodeId node) {
     this.node = node;
   }
@@ -32,15 +30,6 @@ final class RecordingAgent implements AgentPort {
   @Override
   public Map<String, String> settings(ComponentId component) {
     return Map.of("of", component.value());
-  }
-
-  @Override
-  public boolean isOutOfContact() {
-    return outOfContact;
-  }
-
-  void outOfContact(boolean now) {
-    outOfContact = now;
   }
 
   /** From now on this is the agent of another node. */

@@ -3,7 +3,9 @@ package io.mycelium.actors.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.api.NodeId;
 import java.time.Duration;
+import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
@@ -56,11 +58,30 @@ class RepeatedOrdersTest {
   }
 
   @Test
-  void lease_onAWorkerWithoutContact_lasts_andGetsItsWholeTimeAfterwards() {
+  void lease_onAnUnavailableNode_lasts_andGetsItsWholeTimeAfterwards() {
     Lease lease = leased();
-    instance.hands.outOfContact(true);
+    NodeId node = instance.hands.node();
+    instance.hands.belongTo(new NodeId("d".repeat(NodeId.LENGTH)));
     instance.sweepAfter(LiveInstance.LONG.multipliedBy(3));
-    instance.hands.outOfContact(false);
+    instance.hands.belongTo(node);
+    assertLastsItsWholeTime(lease);
+  }
+
+  @Test
+  void lease_beforeTheNodesInventory_lasts_andGetsItsWholeTimeAfterwards() {
+    Lease lease = leased();
+    instance.restart();
+    instance.sweepAfter(LiveInstance.LONG.multipliedBy(3));
+    instance.tell(
+        new AgentReport.InventoryIs(
+            List.of(
+                new AgentReport.LoadedSlot(
+                    lease.generation(), lease.version(), instance.runner.getRef(), 1_000)),
+            List.of()));
+    assertLastsItsWholeTime(lease);
+  }
+
+  private void assertLastsItsWholeTime(Lease lease) {
     instance.sweepAfter(LiveInstance.LONG);
     assertThat(instance.state().leases()).containsExactly(lease);
 

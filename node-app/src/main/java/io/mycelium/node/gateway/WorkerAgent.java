@@ -25,12 +25,6 @@ public record WorkerAgent(NodeId node, WorkerBoard board) implements AgentPort {
     return node.equals(other) && board.connected(node).isPresent();
   }
 
-  /** A worker may have a lease from a gateway that is cut off together with it. */
-  @Override
-  public boolean isOutOfContact() {
-    return board.find(node).filter(worker -> !worker.isConnected()).isPresent();
-  }
-
   @Override
   public long incarnation() {
     return board.find(node).map(worker -> worker.card().incarnation()).orElse(0L);
