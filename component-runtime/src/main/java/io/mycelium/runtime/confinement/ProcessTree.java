@@ -2,15 +2,17 @@ package io.mycelium.runtime.confinement;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,7 @@ public final class ProcessTree {
 
   private static final Path PROC = Path.of("/proc");
   private static final Duration AGAIN = Duration.ofMillis(5);
+  private static final int MAX_LISTINGS = 50;
 
   private final String entry;
   private final long spared;
@@ -66,39 +69,44 @@ public final class ProcessTree {
             handle ->
                 Stream.concat(Stream.of(handle), handle.descendants())
                     .forEach(each -> found.put(each.pid(), each)));
+    found.values().removeIf(each -> !lives(each));
     marked().forEach(each -> found.put(each.pid(), each));
     found.remove(spared);
-    found.values().removeIf(each -> !lives(each));
     return found;
   }
 
+  /** Lists the processes again if one has ended meanwhile, since it may have left a new child. */
   private List<ProcessHandle> marked() {
-    if (!Files.isDirectory(PROC)) {
-      return List.of();
-    }
     List<ProcessHandle> marked = new ArrayList<>();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(PROC, "[1-9]*")) {
-      for (Path each : all) {
-        String environment = environment(each);
+    Set<String> seen = new HashSet<>();
+    boolean mayHaveMissed = true;
+    for (int listing = 0; mayHaveMissed && listing < MAX_LISTINGS; listing++) {
+      mayHaveMissed = false;
+      for (String pid : Objects.requireNonNullElse(PROC.toFile().list(), new String[0])) {
+        if (!Character.isDigit(pid.charAt(0)) || !seen.add(pid)) {
+          continue;
+        }
+        String environment = environment(pid);
         if (environment.contains(entry)
             && sparedEntries.stream().noneMatch(environment::contains)) {
-          ProcessHandle.of(Long.parseLong(each.getFileName().toString())).ifPresent(marked::add);
+          Optional<ProcessHandle> live =
+              ProcessHandle.of(Long.parseLong(pid)).filter(ProcessTree::lives);
+          live.ifPresent(marked::add);
+          mayHaveMissed |= live.isEmpty();
+        } else {
+          mayHaveMissed |= environment.length() == 1;
         }
       }
-    } catch (IOException | NumberFormatException unreadable) {
-      // The processes found by their parents remain.
-      return marked;
     }
     return marked;
   }
 
-  private static String environment(Path process) {
+  private static String environment(String pid) {
     try {
-      return "\0"
-          + new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.ISO_8859_1);
-    } catch (IOException | OutOfMemoryError of) {
-      // The process has ended, or belongs to another user and so not to a slot.
-      return "";
+      return "\0" + ProcFile.environment(PROC.resolve(pid));
+    } catch (OutOfMemoryError e) {
+      // A component's own JVM must still end the other processes when its heap is full.
+      return "\0";
     }
   }
 
