@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 
 /**
  * Programs that count a step each second until they are told to stop. Each step is also recorded on
- * its node, so the steps of lost attempts show how much work the faults have destroyed.
+ * its node, so the steps of earlier attempts show how much work the faults have destroyed.
  *
  * @param name begins the ids of the tasks
  */
@@ -97,6 +97,7 @@ record LongPrograms(HostFleet fleet, String name) {
           "long programs", PROGRAMS,
           "long programs succeeded", succeeded.size(),
           "long programs' lost attempts", Collections.frequency(types, "task.attempt-lost"),
+          "long programs' failed attempts", Collections.frequency(types, "task.attempt-failed"),
           "long programs' adoptions", Collections.frequency(types, "task.adopted"),
           "long programs' steps", steps.size(),
           "long programs' lost steps", steps.size() - kept);

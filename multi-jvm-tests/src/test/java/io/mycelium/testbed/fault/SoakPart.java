@@ -1,7 +1,9 @@
 package io.mycelium.testbed.fault;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.linesOf;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.testbed.EventLog;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** One part of a soak run: faults under all loads, and then every check. */
 final class SoakPart {
@@ -69,6 +72,7 @@ final class SoakPart {
     var _ = raft.awaitWrites();
     web.awaitWhole();
     Footprint before = measure("before");
+    List<String> earlierDecisions = decisionsAgainstTheSparedNode();
     tasks.acknowledged().put(pipeline.submit(), "submitted");
 
     List<RandomFaults.Done> done;
@@ -86,7 +90,7 @@ final class SoakPart {
     var _ = job.awaitEnd();
     judge(pipeline);
     // Before the checkers, which wake every task's entity.
-    Footprint after = awaitFootprint(before);
+    Footprint after = awaitFootprint(before, earlierDecisions);
     Footprint first = earlier.parts().isEmpty() ? before : earlier.parts().getFirst().before();
     assertThat(after.beyond(first))
         .as("since the first part")
@@ -144,10 +148,32 @@ final class SoakPart {
     return done;
   }
 
-  private Footprint awaitFootprint(Footprint before) {
-    assertThat(measure("after").processes())
-        .as("the spared node and its warden")
-        .isEqualTo(before.processes());
+  /**
+   * A member that is cut off may report the spared node as unreachable just before it halts. The
+   * split-brain resolver takes that for a broken link between the two, and restarts both.
+   */
+  private List<String> decisionsAgainstTheSparedNode() {
+    String address = Pattern.quote(fleet.nodes().get(spared).host().address());
+    Pattern decision =
+        Pattern.compile(
+            "decision DownIndirectlyConnected and is downing \\[[^]]*@" + address + ":");
+    return fleet.nodes().stream()
+        .map(node -> node.host().file(HostInternals.DATA + "/nodes/" + node.name() + "/node.log"))
+        .flatMap(log -> linesOf(log, ISO_8859_1).stream())
+        .filter(decision.asPredicate())
+        .toList();
+  }
+
+  private Footprint awaitFootprint(Footprint before, List<String> earlierDecisions) {
+    List<Long> processes = measure("after").processes();
+    assertThat(processes.getLast()).as("the spared warden").isEqualTo(before.processes().getLast());
+    if (earlierDecisions.containsAll(decisionsAgainstTheSparedNode())) {
+      assertThat(processes.getFirst())
+          .as("the spared node")
+          .isEqualTo(before.processes().getFirst());
+    } else {
+      report("can't show a leak of the spared node, which the split-brain resolver has restarted");
+    }
     return await()
         .atMost(SETTLING)
         .pollDelay(Duration.ZERO)
