@@ -141,7 +141,7 @@ public record Attestation(
         throw new IllegalArgumentException(
             "its history was changed after it was signed; get a sound copy");
       }
-      JsonNode statement = Json.MAPPER.readTree(payload);
+      JsonNode statement = Json.MAPPER.readTree(new String(payload, UTF_8));
       Provenance history = SlsaStatement.read(statement, trust);
       return new Attestation(history, trust, signer, SlsaStatement.signedOn(statement), key);
     } catch (CertificateException | CborException | VerificationException e) {
