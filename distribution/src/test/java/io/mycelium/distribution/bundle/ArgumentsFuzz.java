@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A target for a fuzzer: the value of an argument, and the input of a task. A program gets what the
@@ -24,7 +25,7 @@ public final class ArgumentsFuzz {
         .ifPresent(json -> expect(Optional.of(json), WrittenJson.compact(json)));
     var _ = OperationArguments.warning("k=" + text);
 
-    Map<String, Object> fields;
+    Map<String, @Nullable Object> fields;
     try {
       fields = Json.object(("{\"k\":" + text + "}").getBytes(UTF_8));
     } catch (IllegalArgumentException refused) {
@@ -50,7 +51,7 @@ public final class ArgumentsFuzz {
     return OperationArguments.input(Optional.empty(), List.of(argument));
   }
 
-  private static void expect(Object expected, Object actual) {
+  private static void expect(@Nullable Object expected, @Nullable Object actual) {
     if (!Objects.equals(expected, actual)) {
       throw new AssertionError("expected %s, but got %s".formatted(expected, actual));
     }
