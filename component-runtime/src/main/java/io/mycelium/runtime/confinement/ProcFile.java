@@ -27,7 +27,13 @@ public final class ProcFile {
   static String environment(Path process) {
     int reads = 0;
     for (int all = 1; ; all++) {
-      String text = read(process.resolve("environ"));
+      String text;
+      try {
+        text = Files.readString(process.resolve("environ"), StandardCharsets.ISO_8859_1);
+      } catch (IOException inaccessible) {
+        // Most processes end here, kernel threads too, so they must not cost a second read.
+        return "";
+      }
       if (text.endsWith("\0")) {
         return text;
       }
