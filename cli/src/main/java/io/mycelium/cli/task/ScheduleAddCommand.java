@@ -187,7 +187,7 @@ final class ScheduleAddCommand extends FleetCommand {
 
   /** Refuses an input with which every run would fail. */
   private void check(ApiClient client, String check, byte[] input) {
-    TaskId id = new TaskId("%s-%s-%s".formatted(component, check, UUID.randomUUID()));
+    TaskId id = new ScheduleName(name).check(UUID.randomUUID());
     Task task =
         new Task(
             new TaskWaiting(CHECK_LIMIT, spec())

@@ -246,9 +246,13 @@ final class ErasureEndToEnd {
     assertThat(work.resolve("nightly/out")).content().contains("Lovelace");
     forceSnapshot("nightly");
 
-    assertThat(done("schedule erase nightly")).contains("(7 tasks)");
+    assertThat(done("schedule erase nightly")).contains("(8 tasks)");
 
     assertThat(done("get schedules")).doesNotContain("nightly");
+    write("refused.yaml", "steps: {a: {run: people/absent, with: {who: Lovelace}}}");
+    assertThat(refused(add + "pipelines --operation run --input-file WORK/refused.yaml"))
+        .contains("the schedule was not added");
+    assertThat(done("schedule erase nightly")).contains("erased schedule nightly");
     assertNothingIsLeft();
   }
 

@@ -3,6 +3,7 @@ package io.mycelium.node.erasure;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
@@ -99,10 +100,11 @@ record Namesakes(JournalReader journal, Supplier<SealedJournal> sealed) {
     }
   }
 
-  /** Whether neither a job nor a schedule has submitted a task. */
+  /** Whether a task is none of a job's items, and none of a schedule's runs or checks. */
   static boolean isForeign(TaskEvent.Submitted first) {
     TaskOrigin origin = TaskOrigin.of(first.task(), first.cause());
-    return !(origin instanceof TaskOrigin.OfJob || origin instanceof TaskOrigin.ScheduledRun);
+    return !(origin instanceof TaskOrigin.OfJob || origin instanceof TaskOrigin.ScheduledRun)
+        && ScheduleName.ofCheck(first.task().value()).isEmpty();
   }
 
   private static boolean hasKey(StoredRow first, byte[] key) {

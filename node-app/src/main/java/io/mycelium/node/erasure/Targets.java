@@ -210,21 +210,28 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
   }
 
   /**
-   * A schedule with all its rules and runs, also those from before a removal; {@code all} as for a
-   * task.
+   * A schedule with all its rules, their checks and its runs, also those from before a removal;
+   * {@code all} as for a task.
    */
   Target schedule(ScheduleName schedule, boolean all) {
     TaskId id = new TaskId("schedule." + schedule);
     Predicate<String> isRun = run -> scheduleOf(run).filter(schedule.value()::equals).isPresent();
+    Predicate<String> isCheck = task -> ScheduleName.ofCheck(task).equals(Optional.of(schedule));
     List<JobPlan> rules = events.plans(schedule);
     requireEnded(job -> isRun.test(job.value()));
     List<String> prefixes = List.of(schedule + ".", OfJob.idOf(schedule.value()) + ".");
     Found found =
         find(
             job -> isRun.test(job.value()),
-            isRun.or(name -> name.startsWith(PlanKeys.owner(schedule))),
+            isRun.or(isCheck).or(name -> name.startsWith(PlanKeys.owner(schedule))),
             prefixes.stream().flatMap(this::taskNames));
-    if (found.plans().isEmpty() && rules.stream().noneMatch(JobPlan::isErasable) && !wasAsked(id)) {
+    // A refused request to add the schedule leaves only its check.
+    boolean hasKeys =
+        !found.plans().isEmpty()
+            || rules.stream().anyMatch(JobPlan::isErasable)
+            || found.tasks().stream()
+                .anyMatch(task -> isCheck.test(task.value()) && keys.read(task).isPresent());
+    if (!hasKeys && !wasAsked(id)) {
       throw rules.isEmpty()
           ? new ApiException(
               ApiError.NOT_FOUND,

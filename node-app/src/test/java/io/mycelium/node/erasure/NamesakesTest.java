@@ -68,6 +68,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -328,6 +329,16 @@ final class NamesakesTest {
     var _ = erase(JobsApi.ERASE_JOB, "books", true);
     schedules.forEach(name -> erase(SchedulesApi.ERASE_SCHEDULE, name, true));
     assertThat(foreign).noneMatch(this::hasKey);
+  }
+
+  @Test
+  void sealedCheck_isErasedWithItsSchedule_alsoIfThatWasNeverAdded() throws IOException {
+    String check = new ScheduleName("new").check(new UUID(1, 2)).value();
+    List<String> tasks = List.of(check, "re" + check, "new.check-1");
+    tasks.forEach(task -> run(task, true, "submit"));
+    sealAndFree();
+    var _ = erase(SchedulesApi.ERASE_SCHEDULE, "new", false);
+    assertThat(tasks).map(this::hasKey).containsExactly(false, true, true);
   }
 
   @Test
