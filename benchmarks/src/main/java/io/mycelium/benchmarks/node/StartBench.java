@@ -30,7 +30,10 @@ import picocli.CommandLine.Mixin;
 public final class StartBench implements Callable<Integer> {
   private static final String BENCH = "start";
   private static final double MAX_START_SECONDS = 3.5;
-  private static final double MAX_INSTALLATION_MB = 70;
+
+  /** With the Java runtime, so many jars make an archive just below its limit of 100 MB. */
+  private static final double MAX_INSTALLATION_MB = 74;
+
   private static final double MEGA = 1_000_000;
 
   @Mixin private final BenchOptions options = new BenchOptions();
