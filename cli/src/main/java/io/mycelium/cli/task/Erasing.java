@@ -15,8 +15,13 @@ final class Erasing {
 
   private Erasing() {}
 
-  /** Returns the exit code; {@code what} is the kind and the name of the work. */
-  static int run(FleetCommand verb, Call<?, Resource> request, String what) {
+  /**
+   * Returns the exit code.
+   *
+   * @param what the kind and the name of the work
+   * @param ifOlder sentences on what a member before 0.4.0 does not erase
+   */
+  static int run(FleetCommand verb, Call<?, Resource> request, String what, String... ifOlder) {
     ApiClient client = verb.fleet.client();
     Resource answer =
         verb.withProgress(
@@ -54,8 +59,12 @@ final class Erasing {
           "%s did not answer, and deletes its copies when it is back"
               .formatted(verb.fleet.names().nameOfId().getOrDefault(node, node)));
     }
-    // A node before 0.4.0 does not report the backups.
-    lines.addAll(facts.outOfReach().isEmpty() ? List.of(Erasure.BACKUPS) : facts.outOfReach());
+    lines.addAll(facts.outOfReach());
+    // Only a member before 0.4.0 leaves this list empty.
+    if (facts.outOfReach().isEmpty()) {
+      lines.addAll(List.of(ifOlder));
+      lines.add(Erasure.BACKUPS);
+    }
     return verb.done(answer, String.join("\n", lines));
   }
 

@@ -76,7 +76,7 @@ public final class ScheduleVerbsCommand extends CommandGroup {
   @Command(
       name = "erase",
       description =
-          "Removes a schedule, and destroys its input and the content of all its runs for good. It must have been added with tasks.erasable on.")
+          "Removes a schedule, and destroys its input and the content of all its checks and runs for good. It must have been added with tasks.erasable on.")
   int erase(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -85,7 +85,8 @@ public final class ScheduleVerbsCommand extends CommandGroup {
     return Erasing.run(
         verb,
         SchedulesApi.ERASE_SCHEDULE.at(name).query("all", all ? true : null),
-        "schedule " + name);
+        "schedule " + name,
+        "if 'schedule add' of 0.4.0 has checked its pipelines, those tasks stay, because this member runs an older version; repeat the command after the upgrade");
   }
 
   private static Optional<ScheduleFacts> describe(FleetOptions fleet, String name) {

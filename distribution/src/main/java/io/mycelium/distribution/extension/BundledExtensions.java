@@ -82,6 +82,11 @@ public final class BundledExtensions {
         .filter(_ -> PIPELINES.value().equals(component) && operation.equals("run"));
   }
 
+  /** Whether an operation is one that {@link #checkOf} returns. */
+  public static boolean isCheck(ComponentId component, String operation) {
+    return checkOf(component.value(), "run").filter(operation::equals).isPresent();
+  }
+
   /** Whether a component reads even JSON as YAML, and so needs tags to keep some numbers. */
   public static boolean readsYaml(String component) {
     return PIPELINES.value().equals(component);

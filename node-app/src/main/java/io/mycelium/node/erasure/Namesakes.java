@@ -11,6 +11,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.audit.retention.Retained;
+import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.AuditException;
@@ -104,7 +105,14 @@ record Namesakes(JournalReader journal, Supplier<SealedJournal> sealed) {
   static boolean isForeign(TaskEvent.Submitted first) {
     TaskOrigin origin = TaskOrigin.of(first.task(), first.cause());
     return !(origin instanceof TaskOrigin.OfJob || origin instanceof TaskOrigin.ScheduledRun)
-        && ScheduleName.ofCheck(first.task().value()).isEmpty();
+        && !isCheck(first);
+  }
+
+  /** Anybody may use the id of a check, so the operation counts too. */
+  private static boolean isCheck(TaskEvent.Submitted first) {
+    return ScheduleName.ofCheck(first.task().value()).isPresent()
+        && BundledExtensions.isCheck(
+            first.body().loads().getFirst().component(), first.body().work().operation());
   }
 
   private static boolean hasKey(StoredRow first, byte[] key) {

@@ -36,9 +36,7 @@ import io.mycelium.audit.proof.SignedLog;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.InlineFiles;
-import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Json;
@@ -67,11 +65,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -79,26 +75,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Erasures of ids and names that sealing has freed, through the routes. */
 final class NamesakesTest {
   private static final Submitter ADA = new Submitter("ada", "ADMIN", "");
-  private static final NetworkTask BODY =
-      new NetworkTask.RunComponent(
-          new ComponentId("c"),
-          VersionRange.ANY,
-          new Work(
-              "run",
-              new byte[1],
-              Work.Requirements.NONE,
-              new Work.OnCutOff.Stop(),
-              Duration.ofHours(1)));
 
   private final List<Erasure> entries = new CopyOnWriteArrayList<>();
-  private final List<TaskEraser.Group> deleted = new CopyOnWriteArrayList<>();
-  private final Map<Digest, byte[]> lists = new ConcurrentHashMap<>();
+  private final NotedFiles stored = new NotedFiles();
   private final BlockingQueue<Runnable> expiries = new LinkedBlockingQueue<>();
-  private CompletableFuture<Boolean> deletion = CompletableFuture.completedFuture(true);
+
+  private NetworkTask body = of("c", "run");
 
   private H2Log h2;
   private SignedLog log;
@@ -152,7 +140,7 @@ final class NamesakesTest {
 
     assertThat(hasKey("order")).isFalse();
     assertThat(entries).map(Erasure::task).contains(new TaskId("order"));
-    assertThat(deleted).isNotEmpty().allMatch(group -> group.traces().attempts() == 0);
+    assertThat(stored.deleted).isNotEmpty().allMatch(group -> group.traces().attempts() == 0);
     assertThat(erase(TasksApi.ERASE_TASK, "order", true).notes())
         .as("a repetition")
         .anyMatch(note -> note.contains("unencrypted"));
@@ -164,7 +152,7 @@ final class NamesakesTest {
     JobName name = new JobName("late");
     ItemPage page = new ItemPage(List.of(new ItemPage.Item("a", null, List.of(file("unstarted")))));
     JobPlan plain =
-        new JobPlan(BODY, List.of(new JobPlan.Page(ItemPageActor.digest(page), 1, 1)), 1);
+        new JobPlan(body, List.of(new JobPlan.Page(ItemPageActor.digest(page), 1, 1)), 1);
     JobPlan plan = plans.encrypted(PlanKeys.owner(name), plain, null);
     log.write("ItemPage|" + ItemPageActor.digest(page).hex(), ItemPageActor.EVENTS, List.of(page));
     log.write(
@@ -188,10 +176,10 @@ final class NamesakesTest {
     }
     assertThat(List.of("job.late.1", step.value())).noneMatch(this::hasKey);
     Files.move(away.resolve("file"), sealed);
-    deleted.clear();
+    stored.deleted.clear();
 
     assertThat(erase(JobsApi.ERASE_JOB, "late", false).notes()).isEmpty();
-    TaskEraser.Group group = deleted.getFirst();
+    TaskEraser.Group group = stored.deleted.getFirst();
     assertThat(group.tasks()).containsExactly(new TaskId("job.late.1"), step);
     assertThat(group.traces().attempts()).isEqualTo(1);
     assertThat(group.traces().nodes()).hasSize(1);
@@ -213,7 +201,7 @@ final class NamesakesTest {
   void sealedStep_losesTheFileOfItsResult() throws IOException {
     TaskId step = TaskOrigin.Step.idOf(Envelope.GENESIS, 1);
     byte[] key = keys.find(step, true).toCompletableFuture().join().orElseThrow();
-    TaskEvent first = EncryptedSubmissions.of(step, BODY, ADA.cause("submit"), key);
+    TaskEvent first = EncryptedSubmissions.of(step, body, ADA.cause("submit"), key);
     NodeId node = new NodeId("a".repeat(64));
     Lease lease = new Lease(step, 1, node, new ComponentId("c"), Version.parse("1.0.0"), 1, 1, 1);
     log.write(
@@ -223,12 +211,12 @@ final class NamesakesTest {
             first,
             new TaskEvent.Placed(1, node, 1, List.of()),
             new TaskEvent.Running(1, List.of(lease)),
-            EncryptedSubmissions.success(BODY, key, "koala".getBytes(StandardCharsets.UTF_8))));
+            EncryptedSubmissions.success(body, key, "koala".getBytes(StandardCharsets.UTF_8))));
     sealAndFree();
 
     assertThat(erase(TasksApi.ERASE_TASK, step.value(), false).notes()).isEmpty();
 
-    assertThat(deleted.getFirst().traces().files()).containsExactly(file("koala").digest());
+    assertThat(stored.deleted.getFirst().traces().files()).containsExactly(file("koala").digest());
   }
 
   @Test
@@ -250,12 +238,13 @@ final class NamesakesTest {
   @Test
   void listOfFilesThatNoTaskHasHad_isErasedAfterItsFiles() {
     TaskFile list =
-        ListedFiles.pack(List.of(file("listed")), 0, bytes -> lists.put(Digest.of(bytes), bytes))
+        ListedFiles.pack(
+                List.of(file("listed")), 0, bytes -> stored.lists.put(Digest.of(bytes), bytes))
             .getFirst();
-    NetworkTask body =
+    NetworkTask withList =
         new NetworkTask.RunComponent(
-            new ComponentId("c"), VersionRange.ANY, BODY.work().withFiles(List.of(list)));
-    JobPlan plain = new JobPlan(body, List.of(new JobPlan.Page(Envelope.GENESIS, 1, 0)), 1);
+            new ComponentId("c"), VersionRange.ANY, body.work().withFiles(List.of(list)));
+    JobPlan plain = new JobPlan(withList, List.of(new JobPlan.Page(Envelope.GENESIS, 1, 0)), 1);
     JobPlan plan = plans.encrypted(PlanKeys.owner(new JobName("unrun")), plain, null);
     log.write(
         "Job|unrun",
@@ -264,7 +253,7 @@ final class NamesakesTest {
 
     assertThat(erase(JobsApi.ERASE_JOB, "unrun", false).notes()).isEmpty();
 
-    assertThat(deleted.getFirst().traces().files())
+    assertThat(stored.deleted.getFirst().traces().files())
         .containsExactly(file("listed").digest(), list.digest());
   }
 
@@ -335,10 +324,28 @@ final class NamesakesTest {
   void sealedCheck_isErasedWithItsSchedule_alsoIfThatWasNeverAdded() throws IOException {
     String check = new ScheduleName("new").check(new UUID(1, 2)).value();
     List<String> tasks = List.of(check, "re" + check, "new.check-1");
+    body = of("pipelines", "check");
     tasks.forEach(task -> run(task, true, "submit"));
     sealAndFree();
     var _ = erase(SchedulesApi.ERASE_SCHEDULE, "new", false);
     assertThat(tasks).map(this::hasKey).containsExactly(false, true, true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pipelines,run", "other,check"})
+  void otherWorkWithTheIdOfACheck_stays(String component, String operation) throws IOException {
+    String id = new ScheduleName("nightly").check(new UUID(1, 2)).value();
+    body = of(component, operation);
+    run(id, true, "submit");
+    var _ = rule("nightly");
+
+    var _ = erase(SchedulesApi.ERASE_SCHEDULE, "nightly", false);
+    assertThat(hasKey(id)).isTrue();
+
+    sealAndFree();
+    assertThatThrownBy(() -> erase(SchedulesApi.ERASE_SCHEDULE, "nightly", false))
+        .hasMessageContainingAll(id, "--all");
+    assertThat(hasKey(id)).isTrue();
   }
 
   @Test
@@ -357,21 +364,33 @@ final class NamesakesTest {
   @Test
   void outcomeThatNobodyFetches_doesNotAnswerForALaterTask() throws Exception {
     run("order", true, "submit");
-    deletion = new CompletableFuture<>();
+    stored.deletion = new CompletableFuture<>();
     ErasureRoutes routes = routes(Duration.ZERO);
     assertThat(send(routes, TasksApi.ERASE_TASK, "order", false).done()).isFalse();
-    deletion.complete(true);
+    stored.deletion.complete(true);
     Objects.requireNonNull(expiries.poll(30, TimeUnit.SECONDS)).run();
     sealAndFree();
     run("order", true, "submit");
 
-    deletion = new CompletableFuture<>();
+    stored.deletion = new CompletableFuture<>();
     assertThat(send(routes, TasksApi.ERASE_TASK, "order", false).done()).isFalse();
-    deletion.complete(true);
+    stored.deletion.complete(true);
 
     assertThat(expiries.poll(30, TimeUnit.SECONDS)).isNotNull();
     assertThat(hasKey("order")).isFalse();
     assertThat(send(routes, TasksApi.ERASE_TASK, "order", false).erasedTasks()).isEqualTo(1);
+  }
+
+  private static NetworkTask of(String component, String operation) {
+    return new NetworkTask.RunComponent(
+        new ComponentId(component),
+        VersionRange.ANY,
+        new Work(
+            operation,
+            new byte[1],
+            Work.Requirements.NONE,
+            new Work.OnCutOff.Stop(),
+            Duration.ofHours(1)));
   }
 
   private void append(Erasure entry) {
@@ -402,10 +421,10 @@ final class NamesakesTest {
         erasable
             ? EncryptedSubmissions.of(
                 task,
-                BODY,
+                body,
                 ADA.cause(command),
                 keys.find(task, true).toCompletableFuture().join().orElseThrow())
-            : new TaskEvent.Submitted(task, BODY, Envelope.GENESIS, ADA.cause(command));
+            : new TaskEvent.Submitted(task, body, Envelope.GENESIS, ADA.cause(command));
     TaskEvent placed = new TaskEvent.Placed(1, new NodeId("a".repeat(64)), 1, List.of());
     TaskEvent kept = new TaskEvent.LogKept(1, left);
     log.write(
@@ -416,11 +435,11 @@ final class NamesakesTest {
 
   private JobPlan rule(String schedule) {
     return plans.encrypted(
-        PlanKeys.owner(new ScheduleName(schedule)), new JobPlan(BODY, List.of(), 1), null);
+        PlanKeys.owner(new ScheduleName(schedule)), new JobPlan(body, List.of(), 1), null);
   }
 
   private JobPlan job(String name, boolean erasable) {
-    JobPlan plain = new JobPlan(BODY, List.of(new JobPlan.Page(Envelope.GENESIS, 1, 0)), 1);
+    JobPlan plain = new JobPlan(body, List.of(new JobPlan.Page(Envelope.GENESIS, 1, 0)), 1);
     JobPlan plan =
         erasable ? plans.encrypted(PlanKeys.owner(new JobName(name)), plain, null) : plain;
     log.write(
@@ -462,36 +481,9 @@ final class NamesakesTest {
     return new ErasureRoutes(
         new Targets(new EntityEvents(journal), plans, keys, namesakes),
         new TaskEraser(
-            journal,
-            namesakes.sealed(),
-            (task, _) -> new TaskReply.Unknown(task),
-            keys,
-            new NotedFiles()),
+            journal, namesakes.sealed(), (task, _) -> new TaskReply.Unknown(task), keys, stored),
         _ -> new ErasureLog(journal, this::append),
         (_, _) -> {},
         new ErasureRoutes.Delays(answerAfter, expiries::add));
-  }
-
-  /** Notes each deletion, once the test lets it end. */
-  private final class NotedFiles implements TaskEraser.StoredFiles {
-    @Override
-    public byte[] read(StoredFile list) {
-      byte[] bytes = lists.get(list.digest());
-      if (bytes == null) {
-        throw new FileStoreException(FileStoreException.Reason.ABSENT, "no node has it");
-      }
-      return bytes;
-    }
-
-    @Override
-    public Set<Digest> stored(List<Digest> some) {
-      return Set.of();
-    }
-
-    @Override
-    public void delete(List<TaskEraser.Group> groups, ErasureLog erasures, Tally tally) {
-      var _ = deletion.join();
-      deleted.addAll(groups);
-    }
   }
 }
