@@ -121,6 +121,16 @@ final class TaskOutputTest {
   }
 
   @Test
+  void output_thatNoNodeHas_advisesNoSecondDownload() throws IOException {
+    ScriptedNode.Ran lost = fetch("a", "");
+
+    assertThat(lost.code()).isOne();
+    assertThat(lost.said())
+        .contains("are incomplete", "new id")
+        .doesNotContain("To fetch the rest");
+  }
+
+  @Test
   void output_thatExists_isAcceptedOnlyIfEqual() throws IOException {
     Path file = Files.writeString(Files.createDirectory(temp.resolve("out")).resolve("a"), "old");
 

@@ -5,6 +5,7 @@ import io.mycelium.api.FileNames;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
@@ -133,7 +134,11 @@ final class FileOptions {
     try {
       return Unfinished.fetch(into, command, fleet).onExit(err, download);
     } catch (RefusedException e) {
-      throw Unfinished.fetch(into, command, fleet, OutputFolder.isClash(e)).addedTo(e);
+      Unfinished notice =
+          ApiError.NOT_FOUND.caused(e)
+              ? Unfinished.lost(into)
+              : Unfinished.fetch(into, command, fleet, OutputFolder.isClash(e));
+      throw notice.addedTo(e);
     }
   }
 

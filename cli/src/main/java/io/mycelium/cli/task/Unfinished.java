@@ -81,13 +81,23 @@ public final class Unfinished {
   /** The same; after a {@linkplain OutputFolder#isClash clash}, the command replaces files. */
   static Unfinished fetch(OutputFolder folder, String command, FleetOptions fleet, boolean clash) {
     return new Unfinished(
-        "The outputs in %s are incomplete".formatted(folder.root()),
+        incomplete(folder),
         "To fetch the rest%s: mycelium %s%s%s"
             .formatted(
                 clash ? ", and replace the files with other content" : "",
                 command,
                 new OutputFolder(folder.root(), folder.overwrite() || clash).asOptions(),
                 fleet.asOptions()));
+  }
+
+  /** A download that has stopped at a file which no node has. */
+  static Unfinished lost(OutputFolder folder) {
+    return new Unfinished(
+        incomplete(folder), "To make the missing file again, repeat the work under a new id.");
+  }
+
+  private static String incomplete(OutputFolder folder) {
+    return "The outputs in %s are incomplete".formatted(folder.root());
   }
 
   private static Unfinished goesOn(String subject, String resume, String stop, FleetOptions fleet) {
