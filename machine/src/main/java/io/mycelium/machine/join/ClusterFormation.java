@@ -102,10 +102,12 @@ public final class ClusterFormation {
     if (read == null) {
       return false;
     }
-    if (Collections.disjoint(seen, read.value().seeds())) {
-      // Must happen twice in a row: gossip may be about to announce the record's members.
+    if (isForeign(read.value(), members)) {
+      // Must happen twice in a row: gossip may be about to announce the record's members, or a
+      // former member may have written it just before its end.
       boolean confirmed = foreignBefore;
       foreignBefore = true;
+      last = read.value();
       return !confirmed;
     }
     foreignBefore = false;
@@ -120,6 +122,11 @@ public final class ClusterFormation {
       last = read.value();
     }
     return true;
+  }
+
+  /** Whether it lists only unknown nodes, or only former members, which still write it. */
+  private boolean isForeign(ClusterRecord record, List<ClusterRecord.Seed> members) {
+    return Collections.disjoint(record.equals(last) ? seen : members, record.seeds());
   }
 
   private boolean write(

@@ -107,6 +107,38 @@ final class ClusterFormationTest {
     assertThat(node(start(1, 10)).asCandidate()).isEqualTo(joins(3));
   }
 
+  /** A member that was frozen may remove the others because of an outdated view. */
+  @Test
+  void members_thatHaveRemovedEachOther_leaveOneCluster() {
+    ClusterFormation resumed = cluster();
+    ClusterFormation other = node(start(2, 2));
+    List<ClusterRecord.Seed> majority = List.of(start(2, 2), start(3, 3));
+    assertThat(other.asMember(List.of(start(1, 1), start(2, 2), start(3, 3)))).isTrue();
+    assertThat(other.asMember(majority)).isTrue();
+
+    assertThat(resumed.asMember(List.of(start(1, 1)))).isTrue();
+    assertThat(other.asMember(majority)).isTrue();
+    assertThat(resumed.asMember(List.of(start(1, 1)))).isFalse();
+
+    assertThat(other.asMember(majority)).isTrue();
+    assertThat(node(start(1, 10)).asCandidate()).isEqualTo(joins(2, 3));
+  }
+
+  @Test
+  void member_replacesTheLastRecordOfAMemberThatIsGone() {
+    ClusterFormation gone = node(start(1, 1));
+    ClusterFormation survivor = node(start(2, 2));
+    assertThat(gone.asCandidate()).isEqualTo(FORMS);
+    assertThat(survivor.asMember(List.of(start(1, 1), start(2, 2)))).isTrue();
+    assertThat(gone.asMember(List.of(start(1, 1)))).isTrue();
+
+    for (int beat = 0; beat < 3; beat++) {
+      assertThat(survivor.asMember(List.of(start(2, 2)))).isTrue();
+    }
+
+    assertThat(node(start(3, 3)).asCandidate()).isEqualTo(joins(2));
+  }
+
   @Test
   void copyOfTheOnlyMember_atAnotherAddress_joinsIt() {
     assertThat(node(start(1, 1)).asCandidate()).isEqualTo(FORMS);

@@ -60,7 +60,7 @@ final class ClusterKeeper {
     if (due && !formation.asMember(up)) {
       // An orderly stop would write events, perhaps into a journal that is older than this node.
       LeaseKeeper.halt(
-          "other nodes have formed the cluster anew while this one could not reach the journal, or the journal was replaced");
+          "other members form a cluster without this node, or the journal was replaced");
     }
   }
 
