@@ -17,8 +17,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -41,6 +43,10 @@ final class SoakPart {
   private final SoakProgress earlier;
   private final int number;
   private final int spared;
+
+  /** Collected after each round, because a later power loss may cut them from a log. */
+  private final Set<String> decisions = new HashSet<>();
+
   private final Path folder;
 
   SoakPart(HostFleet fleet, SoakProgress earlier) {
@@ -143,14 +149,16 @@ final class SoakPart {
         HostInternals.isOnPostgres(fleet) ? HostInternals.strikingTheStore(plan) : plan) {
       if (done.isEmpty() || done.getLast().until().isBefore(lastRound)) {
         done.addAll(RandomFaults.run(fleet, List.of(round), _ -> report("runs " + round)));
+        decisions.addAll(decisionsAgainstTheSparedNode());
       }
     }
     return done;
   }
 
   /**
-   * A member that is cut off may report the spared node as unreachable just before it halts. The
-   * split-brain resolver takes that for a broken link between the two, and restarts both.
+   * A member that is cut off may report the spared node as unreachable. If that member then halts,
+   * or the leader freezes before it learns that the report is withdrawn, the split-brain resolver
+   * takes it for a broken link between the two, and restarts both.
    */
   private List<String> decisionsAgainstTheSparedNode() {
     String address = Pattern.quote(fleet.nodes().get(spared).host().address());
@@ -167,7 +175,8 @@ final class SoakPart {
   private Footprint awaitFootprint(Footprint before, List<String> earlierDecisions) {
     List<Long> processes = measure("after").processes();
     assertThat(processes.getLast()).as("the spared warden").isEqualTo(before.processes().getLast());
-    if (earlierDecisions.containsAll(decisionsAgainstTheSparedNode())) {
+    decisions.addAll(decisionsAgainstTheSparedNode());
+    if (earlierDecisions.containsAll(decisions)) {
       assertThat(processes.getFirst())
           .as("the spared node")
           .isEqualTo(before.processes().getFirst());
