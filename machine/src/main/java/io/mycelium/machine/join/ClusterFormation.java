@@ -124,9 +124,13 @@ public final class ClusterFormation {
     return true;
   }
 
-  /** Whether it lists only unknown nodes, or only former members, which still write it. */
+  /**
+   * Whether it lists only unknown nodes, or only former members that still write it. Former members
+   * count only if they are at least as many, so that the larger of two clusters stays.
+   */
   private boolean isForeign(ClusterRecord record, List<ClusterRecord.Seed> members) {
-    return Collections.disjoint(record.equals(last) ? seen : members, record.seeds());
+    boolean mayWin = !record.equals(last) && record.seeds().size() >= members.size();
+    return Collections.disjoint(mayWin ? members : seen, record.seeds());
   }
 
   private boolean write(

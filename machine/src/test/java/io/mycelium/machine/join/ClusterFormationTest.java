@@ -125,6 +125,37 @@ final class ClusterFormationTest {
   }
 
   @Test
+  void largerCluster_stays_alsoIfTheSmallerOneWritesFirst() {
+    ClusterFormation resumed = cluster();
+    ClusterFormation other = node(start(2, 2));
+    List<ClusterRecord.Seed> alone = List.of(start(1, 1));
+    List<ClusterRecord.Seed> majority = List.of(start(2, 2), start(3, 3));
+    assertThat(other.asMember(List.of(start(1, 1), start(2, 2), start(3, 3)))).isTrue();
+
+    for (int beat = 0; beat < 2; beat++) {
+      assertThat(resumed.asMember(alone)).isTrue();
+      assertThat(other.asMember(majority)).isTrue();
+    }
+
+    assertThat(resumed.asMember(alone)).isFalse();
+  }
+
+  @Test
+  void member_stays_whileAnotherStillListsOnlyLostMembers() {
+    List<ClusterRecord.Seed> all = IntStream.range(10, 43).mapToObj(n -> start(n, n)).toList();
+    ClusterFormation informed = node(start(26, 26));
+    ClusterFormation uninformed = node(start(27, 27));
+    assertThat(informed.asCandidate()).isEqualTo(FORMS);
+    assertThat(informed.asMember(all)).isTrue();
+
+    for (int beat = 0; beat < 3; beat++) {
+      assertThat(uninformed.asMember(all)).isTrue();
+      assertThat(uninformed.asMember(all)).isTrue();
+      assertThat(informed.asMember(all.subList(16, 33))).isTrue();
+    }
+  }
+
+  @Test
   void member_replacesTheLastRecordOfAMemberThatIsGone() {
     ClusterFormation gone = node(start(1, 1));
     ClusterFormation survivor = node(start(2, 2));
