@@ -27,6 +27,7 @@ public final class FileReader {
   private final ByteBuffer buffer;
   private final boolean verifies;
   private long position;
+  private boolean isAtDamagedChunk;
 
   /** The factor on a chunk's time. It doubles at each timeout, since many may share a slow link. */
   private int patience = 1;
@@ -59,6 +60,11 @@ public final class FileReader {
   /** Whether the whole range was written. */
   public boolean isDone() {
     return position >= end;
+  }
+
+  /** Whether a source has given wrong bytes for the next chunk, and none the right ones. */
+  public boolean isAtDamagedChunk() {
+    return isAtDamagedChunk;
   }
 
   private int chunkAt(long offset) {
@@ -149,7 +155,9 @@ public final class FileReader {
 
   private boolean write(int chunk) throws IOException {
     ContentLayout.Span span = layout.span(chunk);
-    if (verifies && !FileChunks.matches(span.digest(), buffer.array(), span.lengthBytes())) {
+    isAtDamagedChunk =
+        verifies && !FileChunks.matches(span.digest(), buffer.array(), span.lengthBytes());
+    if (isAtDamagedChunk) {
       return false;
     }
     long until = Math.min(end, span.offset() + span.lengthBytes());

@@ -306,7 +306,8 @@ public final class WorkerRequests implements AutoCloseable {
               case FileEndpoint.Command.AskCopies ask ->
                   new FileEndpoint.Command.AskCopies(ask.digests(), false, ask.inline(), to);
               case FileEndpoint.Command.AskChunks ask ->
-                  new FileEndpoint.Command.AskChunks(ask.file(), ask.from(), ask.checksums(), to);
+                  new FileEndpoint.Command.AskChunks(
+                      ask.file(), ask.from(), ask.checksums(), ask.verify(), to);
               case FileEndpoint.Command.Take _,
                   FileEndpoint.Command.AskLast _,
                   FileEndpoint.Command.AskRoom _ ->

@@ -47,12 +47,14 @@ public final class FileEndpoint {
 
     /**
      * Asks for a page of the digests of a large file's chunks, {@code from} this byte on. With
-     * {@code checksums}, those will do; a node before 0.4.0 ignores that.
+     * {@code checksums}, those will do. With {@code verify}, a download of the file has failed, and
+     * the node hashes its copy instead. A node before 0.4.0 ignores both.
      */
     record AskChunks(
         StoredFile file,
         @Added @Nullable Integer from,
         @Added @Nullable Boolean checksums,
+        @Added @Nullable Boolean verify,
         ActorRef<Reply> replyTo)
         implements Command {}
 
@@ -156,6 +158,10 @@ public final class FileEndpoint {
 
   private static Reply chunks(Command.AskChunks ask, FileFetcher fetcher) {
     StoredFile file = ask.file();
+    if (Objects.requireNonNullElse(ask.verify(), false)) {
+      var _ = FileJobs.await(fetcher.huge().verifySoon(file), FileFetcher.TAKE_WAIT);
+      return new Reply.Chunks(new byte[0]);
+    }
     boolean digests = !Objects.requireNonNullElse(ask.checksums(), false);
     byte[] list = fetcher.folder().chunks(file, digests);
     if (list.length != FileChunks.digestsBytes(file) && fetcher.folder().has(file)) {

@@ -158,8 +158,21 @@ public final class FileFetcher {
     }
     swarmLayout(file, holders)
         .ifPresentOrElse(
-            layout -> downloads.download(copy, layout, finder(file, holders), progress),
+            layout -> downloadInSwarm(copy, layout, holders, progress),
             () -> early.complete(copy, holders, progress));
+  }
+
+  private void downloadInSwarm(
+      FileCopy copy, ContentLayout layout, List<NodeId> holders, Progress progress) {
+    try {
+      downloads.download(copy, layout, finder(copy.file(), holders), progress);
+    } catch (FileStoreException e) {
+      // The swarm does not tell whether wrong chunks were the cause.
+      if (e.reason() == Reason.UNAVAILABLE) {
+        peers.askToVerify(copy.file(), holders);
+      }
+      throw e;
+    }
   }
 
   /** The swarm hashes each byte twice, so it is used only if it relieves the holders. */
@@ -256,6 +269,9 @@ public final class FileFetcher {
       }
       tries = reader.position() > before ? 0 : tries + 1;
       Deadline.pauseUnlessInterrupted(RETRY_AFTER.multipliedBy(tries));
+    }
+    if (reader.isAtDamagedChunk()) {
+      peers.askToVerify(file, holders);
     }
     throw new FileStoreException(
         Reason.UNAVAILABLE,

@@ -183,7 +183,7 @@ public record FilePeers(
     return silent.isEmpty()
         ? new FileStoreException(
             Reason.ABSENT,
-            "no node has file %s%s: it was never uploaded, its retention is over, its copies are lost, or the fleet was restored from a backup without it; upload it again, or run its task again"
+            "no node has file %s%s: it was never uploaded, its retention is over, its copies are lost or were damaged, or the fleet was restored from a backup without it; upload it again, or run its task again"
                 .formatted(
                     digest,
                     survey
@@ -238,7 +238,8 @@ public record FilePeers(
       Integer from = all.size() == 0 ? null : all.size();
       Reply reply =
           await(
-              line.ask(node, to -> new Command.AskChunks(file, from, !digests, to), ANSWER_LIMIT));
+              line.ask(
+                  node, to -> new Command.AskChunks(file, from, !digests, null, to), ANSWER_LIMIT));
       if (!(reply instanceof Reply.Chunks page) || page.digests().length == 0) {
         return reply;
       }
@@ -246,6 +247,19 @@ public record FilePeers(
       if (!FileChunks.isHuge(file.sizeBytes()) || all.size() >= FileChunks.digestsBytes(file)) {
         return new Reply.Chunks(all.toByteArray());
       }
+    }
+  }
+
+  /**
+   * Has the holders hash their copies and delete damaged ones, since they send files unverified.
+   * Call it only after a download has failed: two damaged copies may still yield the whole file.
+   */
+  void askToVerify(StoredFile file, Collection<NodeId> holders) {
+    for (NodeId node : holders) {
+      var _ =
+          await(
+              line.ask(
+                  node, to -> new Command.AskChunks(file, null, true, true, to), ANSWER_LIMIT));
     }
   }
 

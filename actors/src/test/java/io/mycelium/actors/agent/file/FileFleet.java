@@ -251,7 +251,7 @@ final class FileFleet implements AutoCloseable {
       case Command.AskCopies ask when released ->
           new Command.AskCopies(ask.digests(), ask.renew(), null, ask.replyTo());
       case Command.AskChunks ask when released ->
-          new Command.AskChunks(ask.file(), ask.from(), null, ask.replyTo());
+          new Command.AskChunks(ask.file(), ask.from(), null, null, ask.replyTo());
       default -> sent;
     };
   }

@@ -429,7 +429,7 @@ final class FleetFilesTest extends FileFleetFixture {
         Command.class,
         List.of(
             new Command.AskCopies(List.of(copy.file().digest()), true, true, replyTo),
-            new Command.AskChunks(copy.file(), 32, true, replyTo),
+            new Command.AskChunks(copy.file(), 32, true, true, replyTo),
             new Command.AskRoom(1, replyTo),
             new Command.Take(
                 copy,

@@ -84,8 +84,13 @@ final class HugeFilesTest extends FileFleetFixture {
     var _ = sparse(stored("first"), file.sizeBytes(), bytes(9));
     var _ = fleet.start("first");
 
-    assertThatThrownBy(() -> end(fleet.start("second"), file, 9))
-        .hasMessageContaining("damaged chunk 5000");
+    try {
+      assertThatThrownBy(() -> end(fleet.start("second"), file, 9))
+          .hasMessageContaining("damaged chunk 5000");
+    } finally {
+      // This ends the hashing that the failed download has asked for.
+      Files.write(stored("first"), new byte[0]);
+    }
   }
 
   @Test

@@ -244,7 +244,7 @@ final class LargeFilesTest extends FileFleetFixture {
 
     FileEndpoint.Reply reply =
         FileEndpoint.answer(
-            new FileEndpoint.Command.AskChunks(file, null, null, actors.system().ignoreRef()),
+            new FileEndpoint.Command.AskChunks(file, null, null, null, actors.system().ignoreRef()),
             node.files.fetcher(),
             node.keeper);
 
