@@ -164,9 +164,9 @@ record Leftovers(Map<Long, Leftover> all, long writtenBytes) {
                                 .formatted(each.name(), family.getLast().name())));
   }
 
-  /** Whether all are known to add nothing to a result. */
+  /** Whether all are known to add nothing to a result. Even a server may yet write an output. */
   boolean areKnownHelpers() {
-    return families().values().stream().allMatch(Leftovers::isHelper);
+    return all.values().stream().allMatch(Leftover::follows);
   }
 
   private static boolean isHelper(List<Leftover> family) {

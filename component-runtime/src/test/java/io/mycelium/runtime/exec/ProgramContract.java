@@ -222,6 +222,17 @@ abstract class ProgramContract {
   }
 
   @Test
+  @Tag("programs")
+  void exit_besideAServer_succeeds_butMarksItsKill() throws IOException {
+    String listen = "import socket, time; s = socket.create_server(('127.0.0.1', 0))";
+    ProgramFixture.Attempt server =
+        node.run("python3 -c \"%s; time.sleep(600)\" & echo done".formatted(listen));
+
+    assertThat(server.text()).isEqualTo("done\n");
+    assertThat(server.folders().outputs().resolve(KilledMarker.NAME)).isEmptyFile();
+  }
+
+  @Test
   void exit_letsOtherProcessesFinishTheirOutput() throws IOException {
     ProgramFixture.Attempt attempt =
         node.run(
