@@ -122,6 +122,12 @@ final class ProgramFixture implements AutoCloseable {
       String nodePath,
       Confinement confinement,
       HostOffer... offers) {
+    if (mode == ProgramSettings.Mode.REQUIRED
+        && nodePath.equals(System.getenv("PATH"))
+        && "none()".equals(System.getProperty("test.tags"))) {
+      throw new IllegalStateException(
+          "the quick tests must pass without bubblewrap; give this test the @Tag of a suite");
+    }
     this.root = root;
     this.node = new NodeId(Digest.of(root.toString().getBytes(StandardCharsets.UTF_8)).hex());
     ProgramSettings settings =

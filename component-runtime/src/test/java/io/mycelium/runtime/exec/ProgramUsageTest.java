@@ -6,12 +6,14 @@ import io.mycelium.runtime.AttemptUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The sampled usage of real programs. */
+@Tag("slow")
 final class ProgramUsageTest {
   enum Way {
     PLAIN,
