@@ -4,12 +4,15 @@ import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.swarm.TransferLimits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -26,8 +29,8 @@ public final class FileReader {
   private final OutputStream out;
   private final ByteBuffer buffer;
   private final boolean verifies;
+  private final Set<SourceId> wrongSenders = new HashSet<>();
   private long position;
-  private boolean isAtDamagedChunk;
 
   /** The factor on a chunk's time. It doubles at each timeout, since many may share a slow link. */
   private int patience = 1;
@@ -62,9 +65,9 @@ public final class FileReader {
     return position >= end;
   }
 
-  /** Whether a source has given wrong bytes for the next chunk, and none the right ones. */
-  public boolean isAtDamagedChunk() {
-    return isAtDamagedChunk;
+  /** How many peers have sent wrong bytes for the next chunk. */
+  public int wrongSenders() {
+    return wrongSenders.size();
   }
 
   private int chunkAt(long offset) {
@@ -120,6 +123,7 @@ public final class FileReader {
         }
         inTime(session, chunkLimit.multipliedBy(patience), () -> receive(session, chunk));
         if (!write(chunk)) {
+          wrongSenders.add(peer.id());
           throw new SourceException(
               "it sent a damaged chunk %d of %s".formatted(chunk, layout.name()));
         }
@@ -155,11 +159,10 @@ public final class FileReader {
 
   private boolean write(int chunk) throws IOException {
     ContentLayout.Span span = layout.span(chunk);
-    isAtDamagedChunk =
-        verifies && !FileChunks.matches(span.digest(), buffer.array(), span.lengthBytes());
-    if (isAtDamagedChunk) {
+    if (verifies && !FileChunks.matches(span.digest(), buffer.array(), span.lengthBytes())) {
       return false;
     }
+    wrongSenders.clear();
     long until = Math.min(end, span.offset() + span.lengthBytes());
     out.write(buffer.array(), (int) (position - span.offset()), (int) (until - position));
     position = until;

@@ -159,7 +159,9 @@ public final class FileEndpoint {
   private static Reply chunks(Command.AskChunks ask, FileFetcher fetcher) {
     StoredFile file = ask.file();
     if (Objects.requireNonNullElse(ask.verify(), false)) {
-      var _ = FileJobs.await(fetcher.huge().verifySoon(file), FileFetcher.TAKE_WAIT);
+      if (fetcher.folder().has(file)) {
+        var _ = FileJobs.await(fetcher.huge().verifySoon(file), FileFetcher.TAKE_WAIT);
+      }
       return new Reply.Chunks(new byte[0]);
     }
     boolean digests = !Objects.requireNonNullElse(ask.checksums(), false);

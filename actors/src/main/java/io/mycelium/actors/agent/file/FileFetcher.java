@@ -156,23 +156,19 @@ public final class FileFetcher {
       // Before any request, since a worker that asks for the chunks counts as having the file.
       folder().reserve(1, file.sizeBytes(), 0).close();
     }
-    swarmLayout(file, holders)
-        .ifPresentOrElse(
-            layout -> downloadInSwarm(copy, layout, holders, progress),
-            () -> early.complete(copy, holders, progress));
-  }
-
-  private void downloadInSwarm(
-      FileCopy copy, ContentLayout layout, List<NodeId> holders, Progress progress) {
-    try {
-      downloads.download(copy, layout, finder(copy.file(), holders), progress);
-    } catch (FileStoreException e) {
-      // The swarm does not tell whether wrong chunks were the cause.
-      if (e.reason() == Reason.UNAVAILABLE) {
-        peers.askToVerify(copy.file(), holders);
+    Optional<ContentLayout> layout = swarmLayout(file, holders);
+    if (layout.isPresent()) {
+      try {
+        downloads.download(copy, layout.get(), finder(file, holders), progress);
+        return;
+      } catch (FileStoreException e) {
+        // The swarm drops a holder after one wrong chunk; a download in order still uses the rest.
+        if (e.reason() != Reason.UNAVAILABLE) {
+          throw e;
+        }
       }
-      throw e;
     }
+    early.complete(copy, holders, progress);
   }
 
   /** The swarm hashes each byte twice, so it is used only if it relieves the holders. */
@@ -270,7 +266,7 @@ public final class FileFetcher {
       tries = reader.position() > before ? 0 : tries + 1;
       Deadline.pauseUnlessInterrupted(RETRY_AFTER.multipliedBy(tries));
     }
-    if (reader.isAtDamagedChunk()) {
+    if (reader.wrongSenders() >= holders.size()) {
       peers.askToVerify(file, holders);
     }
     throw new FileStoreException(

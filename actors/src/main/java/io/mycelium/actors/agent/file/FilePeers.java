@@ -252,7 +252,7 @@ public record FilePeers(
 
   /**
    * Has the holders hash their copies and delete damaged ones, since they send files unverified.
-   * Call it only after a download has failed: two damaged copies may still yield the whole file.
+   * Call it only if all have sent the same chunk wrong: otherwise they may still yield the file.
    */
   void askToVerify(StoredFile file, Collection<NodeId> holders) {
     for (NodeId node : holders) {

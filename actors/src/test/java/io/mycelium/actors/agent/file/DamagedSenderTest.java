@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The only copy of a file is damaged, and only other nodes read it. */
+/** The copies of a file are damaged, and only other nodes read them. */
 final class DamagedSenderTest extends FileFleetFixture {
   DamagedSenderTest(@TempDir Path temp) {
     super(temp);
@@ -29,7 +29,7 @@ final class DamagedSenderTest extends FileFleetFixture {
     Node holder = fleet.start("holder");
     byte[] content = bytes(size);
     StoredFile file = keep(holder, content);
-    damage(holder, file);
+    damage(holder, file, size - 1);
     Node other = fleet.start("other");
 
     assertLostAfterOneDownload(holder, other, file);
@@ -45,19 +45,61 @@ final class DamagedSenderTest extends FileFleetFixture {
       Node holder = fleet.start("holder");
       StoredFile file = keep(holder, bytes(3 * MIB));
       assertThat(holder.folder.verify(file.digest(), true, Progress.NONE)).isTrue();
-      for (String name : List.of("a", "b", "c")) {
-        fleet.start(name).files.fetcher().read(file, 0, 1, OutputStream.nullOutputStream());
-      }
-      damage(holder, file);
+      startASwarm(file);
+      damage(holder, file, 3 * MIB - 1);
 
       assertLostAfterOneDownload(holder, fleet.start("other"), file);
     }
   }
 
-  private static void damage(Node node, StoredFile file) throws IOException {
+  @Test
+  void swarm_fromTwoCopiesWithDifferentDamage_getsTheFile() throws IOException {
+    try (RealSearches searches = new RealSearches(actors, temp.resolve("cache"))) {
+      fleet.searches = searches;
+      Node first = fleet.start("first");
+      Node second = fleet.start("second");
+      byte[] content = bytes(8 * MIB);
+      StoredFile file = keep(first, content);
+      assertThat(List.of(first, second))
+          .allMatch(node -> node.folder.verify(file.digest(), true, Progress.NONE));
+      startASwarm(file);
+      // Each has every second chunk wrong, so the swarm drops both.
+      damage(first, file, 2 * MIB, 4 * MIB, 6 * MIB);
+      damage(second, file, MIB, 3 * MIB, 5 * MIB, 7 * MIB);
+
+      assertThat(fleet.start("other").files.fetch(file, Progress.NONE)).hasBinaryContent(content);
+    }
+  }
+
+  @Test
+  void damagedCopy_stays_whileAnotherHolderHasNotSentThatChunk() throws IOException {
+    Node damaged = fleet.start("damaged");
+    Node unreachable = fleet.start("unreachable");
+    StoredFile file = keep(damaged, bytes(3 * MIB));
+    damage(damaged, file, MIB);
+    Node other = fleet.start("other");
+    FileFetcher partly =
+        new FileFetcher(
+            other.files.peers(), other.downloads, _ -> other.sources(List.of(damaged.id)));
+
+    assertThatThrownBy(() -> partly.fetch(file, Progress.NONE)).hasMessageContaining("chunk 1");
+
+    assertThat(fleet.holders(file)).containsExactlyInAnyOrder(damaged, unreachable);
+  }
+
+  /** Three nodes ask for the file, so the next one downloads it through the swarm. */
+  private void startASwarm(StoredFile file) throws IOException {
+    for (String name : List.of("a", "b", "c")) {
+      fleet.start(name).files.fetcher().read(file, 0, 1, OutputStream.nullOutputStream());
+    }
+  }
+
+  private static void damage(Node node, StoredFile file, int... positions) throws IOException {
     Path path = node.files.fetch(file, Progress.NONE);
     byte[] content = Files.readAllBytes(path);
-    content[content.length - 1] ^= 1;
+    for (int position : positions) {
+      content[position] ^= 1;
+    }
     Files.delete(path);
     Files.write(path, content);
   }
