@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the commands that erase work say about the content that stays. */
+/** Tests the notices of the erase commands about content that was not erased. */
 final class ErasingTest {
   @Test
   void scheduleErase_throughAnOlderMember_saysThatItsChecksStay(@TempDir Path data)

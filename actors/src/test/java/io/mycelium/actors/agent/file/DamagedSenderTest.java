@@ -9,7 +9,6 @@ import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -92,16 +91,6 @@ final class DamagedSenderTest extends FileFleetFixture {
     for (String name : List.of("a", "b", "c")) {
       fleet.start(name).files.fetcher().read(file, 0, 1, OutputStream.nullOutputStream());
     }
-  }
-
-  private static void damage(Node node, StoredFile file, int... positions) throws IOException {
-    Path path = node.files.fetch(file, Progress.NONE);
-    byte[] content = Files.readAllBytes(path);
-    for (int position : positions) {
-      content[position] ^= 1;
-    }
-    Files.delete(path);
-    Files.write(path, content);
   }
 
   private static void assertLostAfterOneDownload(Node holder, Node other, StoredFile file) {

@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.file;
 
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.StoredFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,6 +48,17 @@ abstract class FileFleetFixture {
     byte[] bytes = new byte[length];
     random.nextBytes(bytes);
     return bytes;
+  }
+
+  /** Flips a bit at each of these positions in a node's copy. */
+  static void damage(FileFleet.Node node, StoredFile file, int... positions) throws IOException {
+    Path path = node.files.fetch(file, Progress.NONE);
+    byte[] content = Files.readAllBytes(path);
+    for (int position : positions) {
+      content[position] ^= 1;
+    }
+    Files.delete(path);
+    Files.write(path, content);
   }
 
   /** Stores a file as an attempt on this node stores its output. */

@@ -53,14 +53,6 @@ final class FleetFilesTest extends FileFleetFixture {
     return out.toByteArray();
   }
 
-  private static void damage(Node node, StoredFile file) throws IOException {
-    Path path = node.files.fetch(file, Progress.NONE);
-    byte[] content = Files.readAllBytes(path);
-    content[content.length - 1] ^= 1;
-    Files.delete(path);
-    Files.write(path, content);
-  }
-
   private static void assertFails(ThrowingCallable call, Reason reason, String words) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
@@ -187,7 +179,7 @@ final class FleetFilesTest extends FileFleetFixture {
     Node node = fleet.start("a");
     byte[] content = bytes(9);
     StoredFile file = keep(node, content);
-    damage(node, file);
+    damage(node, file, (int) file.sizeBytes() - 1);
     assertThat(new FileGroups(node.files.peers()).read(List.of(file))).isEmpty();
     assertThat(
             InlineFiles.store(
@@ -268,11 +260,11 @@ final class FleetFilesTest extends FileFleetFixture {
     fleet.start("b");
     for (byte[] content : List.of(bytes(9), bytes(LARGE))) {
       StoredFile file = keep(first, content);
-      damage(first, file);
+      damage(first, file, (int) file.sizeBytes() - 1);
       assertThat(first.files.fetch(file, Progress.NONE)).hasBinaryContent(content);
-      damage(first, file);
+      damage(first, file, (int) file.sizeBytes() - 1);
       assertThat(read(first, file, 0, content.length)).isEqualTo(content);
-      damage(first, file);
+      damage(first, file, (int) file.sizeBytes() - 1);
       first.keeper.scrub(Long.MAX_VALUE);
       assertThat(first.folder.verify(file.digest())).isTrue();
     }
