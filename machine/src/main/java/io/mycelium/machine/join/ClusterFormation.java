@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -25,6 +26,9 @@ public final class ClusterFormation {
 
   static final Duration SILENCE = Duration.ofSeconds(10);
 
+  /** Longer than a member that resumes after a freeze needs to correct its view. */
+  static final Duration OUTDATED_FOR = Duration.ofMinutes(1);
+
   private static final int MAX_SEEDS = 16;
   private static final int MAX_REMEMBERED = 4_096;
   private static final String NAME = "members";
@@ -35,7 +39,7 @@ public final class ClusterFormation {
   private final Set<ClusterRecord.Seed> seen = new LinkedHashSet<>();
   private @Nullable ClusterRecord last;
   private long unchangedSince;
-  private boolean foreignBefore;
+  private @Nullable Long foreignSince;
 
   /** Creates the formation state of one node process, identified by {@code self}. */
   public ClusterFormation(SharedRecords store, ClusterRecord.Seed self, LongSupplier nanos) {
@@ -84,7 +88,7 @@ public final class ClusterFormation {
   }
 
   private Optional<List<MemberAddress>> form(Records.@Nullable Read<ClusterRecord> read) {
-    return write(read, List.of(self)) ? Optional.of(List.of()) : Optional.empty();
+    return write(read, List.of(self), 1) ? Optional.of(List.of()) : Optional.empty();
   }
 
   /**
@@ -105,19 +109,24 @@ public final class ClusterFormation {
     if (isForeign(read.value(), members)) {
       // Must happen twice in a row: gossip may be about to announce the record's members, or a
       // former member may have written it just before its end.
-      boolean confirmed = foreignBefore;
-      foreignBefore = true;
       last = read.value();
-      return !confirmed;
+      if (foreignSince == null) {
+        foreignSince = nanos.getAsLong();
+        return true;
+      }
+      // Beyond its list, the record's size may still count the members of this cluster.
+      return last.seeds().size() < members.size()
+          && !Collections.disjoint(seen, last.seeds())
+          && nanos.getAsLong() - foreignSince < OUTDATED_FOR.toNanos();
     }
-    foreignBefore = false;
+    foreignSince = null;
     List<ClusterRecord.Seed> seeds =
         members.stream()
             .sorted(Comparator.comparing(ClusterRecord.Seed::address))
             .limit(MAX_SEEDS)
             .toList();
     if (read.value().equals(last) || !read.value().seeds().equals(seeds)) {
-      var _ = write(read, seeds);
+      var _ = write(read, seeds, members.size());
     } else {
       last = read.value();
     }
@@ -129,13 +138,17 @@ public final class ClusterFormation {
    * count only if they are at least as many, so that the larger of two clusters stays.
    */
   private boolean isForeign(ClusterRecord record, List<ClusterRecord.Seed> members) {
-    boolean mayWin = !record.equals(last) && record.seeds().size() >= members.size();
+    boolean mayWin =
+        !record.equals(last)
+            && members.stream().noneMatch(member -> member.equals(record.writer()))
+            && Objects.requireNonNullElse(record.size(), record.seeds().size()) >= members.size();
     return Collections.disjoint(mayWin ? members : seen, record.seeds());
   }
 
   private boolean write(
-      Records.@Nullable Read<ClusterRecord> read, List<ClusterRecord.Seed> seeds) {
-    ClusterRecord next = new ClusterRecord(read == null ? 1 : read.value().beat() + 1, seeds);
+      Records.@Nullable Read<ClusterRecord> read, List<ClusterRecord.Seed> seeds, int size) {
+    ClusterRecord next =
+        new ClusterRecord(read == null ? 1 : read.value().beat() + 1, seeds, size, self);
     boolean written = records.put(NAME, read, next);
     last = written ? next : null;
     return written;

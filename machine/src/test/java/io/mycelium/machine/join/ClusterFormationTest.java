@@ -3,6 +3,7 @@ package io.mycelium.machine.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.warden.MemberAddress;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClusterFormationTest {
   private static final Optional<List<MemberAddress>> FORMS = Optional.of(List.of());
@@ -138,6 +141,55 @@ final class ClusterFormationTest {
     }
 
     assertThat(resumed.asMember(alone)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {17, 20})
+  void oneCluster_stays_alsoIfBothHaveMoreMembersThanTheRecordLists(int smaller) {
+    List<ClusterRecord.Seed> all = IntStream.range(10, 50).mapToObj(n -> start(n, n)).toList();
+    ClusterFormation first = node(all.getFirst());
+    ClusterFormation last = node(all.getLast());
+    assertThat(first.asCandidate()).isEqualTo(FORMS);
+    assertThat(first.asMember(all)).isTrue();
+    assertThat(last.asMember(all)).isTrue();
+
+    for (int beat = 0; beat <= 30; beat++) {
+      assertThat(last.asMember(all.subList(smaller, 40))).isTrue();
+      assertThat(first.asMember(all.subList(0, smaller))).isEqualTo(beat < 30);
+      pass(ClusterFormation.BEAT);
+    }
+  }
+
+  @Test
+  void largerCluster_stays_whileResumedMembersStillCountIt() {
+    List<ClusterRecord.Seed> all = IntStream.range(10, 50).mapToObj(n -> start(n, n)).toList();
+    ClusterFormation resumed = node(all.getFirst());
+    ClusterFormation healthy = node(all.getLast());
+    assertThat(resumed.asCandidate()).isEqualTo(FORMS);
+    assertThat(healthy.asMember(all)).isTrue();
+
+    for (int beat = 0; beat < 16; beat++) {
+      assertThat(resumed.asMember(beat < 15 ? all : all.subList(0, 16))).isTrue();
+      assertThat(healthy.asMember(all.subList(16, 40))).isTrue();
+      pass(ClusterFormation.BEAT);
+    }
+
+    assertThat(resumed.asMember(all.subList(0, 16))).isTrue();
+    assertThat(healthy.asMember(all.subList(16, 40))).isTrue();
+    assertThat(resumed.asMember(all.subList(0, 16))).isFalse();
+  }
+
+  @Test
+  void member_yieldsToALargerClusterOfAnEarlierVersion() {
+    ClusterFormation resumed = cluster();
+    String seeds = Json.write(List.of(start(2, 2), start(3, 3)));
+
+    for (int beat = 8; beat < 10; beat++) {
+      String record = "{\"beat\":%d,\"seeds\":%s}".formatted(beat, seeds);
+      assertThat(store.swap("cluster", "members", store.get("cluster", "members"), record))
+          .isTrue();
+      assertThat(resumed.asMember(List.of(start(1, 1)))).isEqualTo(beat == 8);
+    }
   }
 
   @Test
