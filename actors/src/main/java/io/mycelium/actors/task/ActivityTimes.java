@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class ActivityTimes {
   /** A longer wait between two attempts that did not start is more than their backoff. */
   private static final Duration MAX_PAUSE = TaskDecisions.MAX_BACKOFF.multipliedBy(2);
 
+  private final FileWaits fileWaits = new FileWaits();
   private TaskState last = new TaskState.Absent();
   private Instant entered = Instant.EPOCH;
   private Instant pausedSince = Instant.EPOCH;
@@ -113,6 +115,10 @@ final class ActivityTimes {
       return fitsNowhere(state.order(), memory.awaitedBytes(), own, view)
           ? activity(state, Kind.NO_ROOM, entered, List.of())
           : activity(state, Kind.QUEUED, entered, own);
+    }
+    Optional<Instant> awaitsFiles = fileWaits.since(memory.detail(), now);
+    if (awaitsFiles.isPresent()) {
+      return activity(state, Kind.AWAITING_FILES, awaitsFiles.get(), own);
     }
     return state.order().body() instanceof NetworkTask.HostVirtualMachine || runsSteps(state, view)
         ? activity(state, Kind.PASSIVE, entered, List.of())

@@ -51,6 +51,8 @@ public record TaskActivity(
     VERSION_LIMIT,
     /** Its components are being fetched or loaded. */
     PREPARING,
+    /** Its attempt waits for other nodes to send its inputs, or to take its outputs. */
+    AWAITING_FILES,
     /** Several attempts have failed or were lost, and no later one has run for long. */
     FAILING
   }

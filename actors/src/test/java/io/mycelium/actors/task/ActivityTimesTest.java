@@ -75,6 +75,23 @@ final class ActivityTimesTest {
   }
 
   @Test
+  void attempt_isHeldUp_whileItsTriesToFetchOrStoreAFileKeepFailing() {
+    submit(Tasks.search());
+    start(1, 1);
+    memory.progress(0, "fetching input 1 of 2 (try 1): waits, because a node is down");
+    expect(2, Kind.AWAITING_FILES, 2);
+    memory.progress(0, "item 7: fetching input 1 of 2 (try 90): 0 of 900 MiB");
+    expect(9, Kind.AWAITING_FILES, 2);
+    memory.progress(0, "item 7: fetching input 1 of 2 (try 90): 800 of 900 MiB");
+    expect(11, Kind.WORKING, 1);
+
+    memory.progress(1, "storing the outputs (try 1): waits, because a node is down");
+    expect(12, Kind.AWAITING_FILES, 12);
+    memory.progress(1, "copying the inputs (try 1): waits, because other attempts take the room");
+    expect(13, Kind.WORKING, 1);
+  }
+
+  @Test
   void task_withoutAFittingNode_isHeldUpFromItsTimeOn() {
     submit(Tasks.with("where=disk=ssd at=" + minute(60)));
     expect(59, Kind.PASSIVE, 0);

@@ -3,13 +3,17 @@ package io.mycelium.distribution.file;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
@@ -28,6 +32,7 @@ final class FileChecks {
   private final FileFolder folder;
   private final RecentChecks recent;
   private final Map<Digest, CountDownLatch> running = new ConcurrentHashMap<>();
+  private final Set<Digest> unreadable = ConcurrentHashMap.newKeySet();
 
   FileChecks(FileFolder folder) {
     this.folder = folder;
@@ -98,7 +103,7 @@ final class FileChecks {
     try {
       RecentChecks.Check check = begin(file.digest(), file.sizeBytes());
       ChunkHash chunks = new ChunkHash(file.sizeBytes(), false);
-      FileHash.read(path, chunks::update, progress);
+      read(file.digest(), chunks::update, progress);
       synchronized (folder) {
         boolean isSound =
             Arrays.equals(chunks.lists().checksums(), expected)
@@ -113,6 +118,24 @@ final class FileChecks {
     } catch (IOException e) {
       throw FileStoreException.io("verify file " + file.digest(), e);
     }
+  }
+
+  private void read(Digest digest, FileHash.Sink sink, Progress progress) throws IOException {
+    try {
+      FileHash.read(folder.path(digest), sink, progress);
+      unreadable.remove(digest);
+    } catch (IOException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        unreadable.add(digest);
+      }
+      throw e;
+    }
+  }
+
+  /** See {@link FileFolder#unreadable}. */
+  List<Digest> unreadable() {
+    unreadable.removeIf(digest -> Files.notExists(folder.path(digest)));
+    return unreadable.stream().sorted(Comparator.comparing(Digest::hex)).toList();
   }
 
   private static boolean isSame(Optional<BasicFileAttributes> now, BasicFileAttributes read) {
@@ -130,7 +153,7 @@ final class FileChecks {
       RecentChecks.Check check = begin(digest, before.get().size());
       FileHash hash =
           new FileHash(before.get().size(), digests || ChunkList.digests(path).exists());
-      FileHash.read(path, hash::update, progress);
+      read(digest, hash::update, progress);
       synchronized (folder) {
         return verified(check, digest, before.get(), hash);
       }
@@ -164,6 +187,7 @@ final class FileChecks {
 
   /** Records that a new copy has its digest. The caller holds the folder's lock. */
   void noteVerified(StoredFile file, ChunkHash.Lists lists) throws IOException {
+    unreadable.remove(file.digest());
     noteVerified(begin(file.digest(), file.sizeBytes()), file, lists);
   }
 

@@ -364,6 +364,11 @@ public final class FileFolder {
     return checks.verify(digest, digests, progress);
   }
 
+  /** The copies whose last check could not read them. They are kept, since the fault may pass. */
+  public List<Digest> unreadable() {
+    return checks.unreadable();
+  }
+
   /** The files that work on this node is about to name. */
   public FileClaims claims() {
     return claims;

@@ -1,14 +1,15 @@
 package io.mycelium.testbed.worker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.testbed.Verbs;
+import io.mycelium.testbed.Waiting;
 import io.mycelium.testbed.support.WorkerFleet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,24 +30,70 @@ final class DamagedInputEndToEnd {
 
   @Test
   void task_fails_andTheSameCommandThenUploadsTheFileAgain() throws IOException {
+    String worker = startWithAWorker();
+    Path input = Files.writeString(fleet.work().resolve("in.txt"), "sound");
+    Files.writeString(storeAndDeleteTheCopy(input), "wrong");
+    String[] onWorker = {"run", "show", "main", "--file", input.toString(), "--on", worker};
+
+    assertThat(verbs.refused(onWorker)).contains("no node has file", "upload it again");
+
+    assertThat(verbs.done(onWorker)).contains("sound");
+  }
+
+  @Test
+  void task_whoseInputCannotBeRead_isListed_andEndsWhenTheCopyIsGone() throws IOException {
+    String worker = startWithAWorker();
+    verbs.done("config", "set", "problems.held-up-after", "3s");
+    // A folder of the file's size gives read errors, also to root.
+    Path folder = Files.createDirectories(fleet.work().resolve("folder/entry")).resolveSibling("");
+    String content = "x".repeat((int) Files.size(folder));
+    Path input = Files.writeString(fleet.work().resolve("in.txt"), content);
+    Path copy = Files.move(folder, storeAndDeleteTheCopy(input));
+
+    verbs.done(
+        "task",
+        "submit",
+        "--component",
+        "show",
+        "--operation",
+        "main",
+        "--file",
+        input.toString(),
+        "--on",
+        worker,
+        "--id",
+        "reader");
+    await("task reader can't fetch its inputs", "get", "problems");
+    assertThat(verbs.done("describe", "task", "reader")).contains(copy.getFileName().toString());
+
+    Files.move(copy, folder);
+    await("inputs-unavailable", "describe", "task", "reader");
+    assertThat(verbs.done("run", "show", "main", "--file", input.toString(), "--on", worker))
+        .contains(content);
+  }
+
+  private void await(String text, String... verb) {
+    Waiting.awaitTrue(text, Duration.ofSeconds(90), () -> verbs.done(verb).contains(text));
+  }
+
+  private String startWithAWorker() throws IOException {
     verbs.done("up", "--detach", "--advertise", fleet.address());
     String worker = fleet.join("worker").name();
     Path folder = Files.createDirectories(fleet.work().resolve("show"));
     Files.writeString(folder.resolve("component.yaml"), PROGRAM);
     verbs.done("publish", folder.toString());
-    String input = Files.writeString(fleet.work().resolve("in.txt"), "sound").toString();
-    verbs.done("run", "show", "main", "--file", input, "--on", "node-1");
-    String digest = Digest.of("sound".getBytes(UTF_8)).hex();
+    return worker;
+  }
+
+  /** Returns the path that the member's copy had. */
+  private Path storeAndDeleteTheCopy(Path input) throws IOException {
+    verbs.done("run", "show", "main", "--file", input.toString(), "--on", "node-1");
+    String digest = Digest.of(Files.readAllBytes(input)).hex();
     Path copy =
         fleet
             .directory()
             .resolve("nodes/node-1/files/%s/%s".formatted(digest.substring(0, 2), digest));
     Files.delete(copy);
-    Files.writeString(copy, "wrong");
-    String[] onWorker = {"run", "show", "main", "--file", input, "--on", worker};
-
-    assertThat(verbs.refused(onWorker)).contains("no node has file", "upload it again");
-
-    assertThat(verbs.done(onWorker)).contains("sound");
+    return copy;
   }
 }

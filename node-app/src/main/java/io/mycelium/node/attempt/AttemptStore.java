@@ -4,10 +4,10 @@ import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.FileWaits;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.download.Progress;
@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -44,7 +43,6 @@ import org.slf4j.LoggerFactory;
 /** Moves files between the folders of attempts and the fleet's store. Blocks, until interrupted. */
 public final class AttemptStore {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptStore.class);
-  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
   private static final int ADDED_AT_ONCE = 128;
   private static final long REPORT_EVERY_BYTES = 128 << 20;
 
@@ -171,20 +169,20 @@ public final class AttemptStore {
     List<TaskFile> inputs = expand(packed, folders, why -> steps.progress(0, why));
     long copiedBytes = link ? 0 : inputs.stream().mapToLong(TaskFile::sizeBytes).sum();
     if (copiedBytes > 0) {
-      patiently(() -> copies.reserve(folders.root(), copiedBytes), why -> steps.progress(0, why));
+      FileRetries.run(
+          "copying the inputs",
+          () -> copies.reserve(folders.root(), copiedBytes),
+          text -> steps.progress(0, text));
     }
     if (inputs.size() > 1) {
       prefetch(inputs);
     }
     for (int i = 0; i < inputs.size(); i++) {
       TaskFile input = inputs.get(i);
-      String step = "fetching input %d of %d".formatted(i + 1, inputs.size());
+      String step = FileWaits.input(i + 1, inputs.size());
       steps.progress(0, step);
-      Progress bytes =
-          (done, all) ->
-              steps.progress(0, "%s: %d of %d MiB".formatted(step, done >> 20, all >> 20));
-      patiently(
-          () -> place(input, folders, link, bytes), why -> steps.progress(0, step + ": " + why));
+      FileRetries.download(
+          step, bytes -> place(input, folders, link, bytes), text -> steps.progress(0, text));
     }
     steps.progress(0, "");
   }
@@ -197,8 +195,10 @@ public final class AttemptStore {
   private List<TaskFile> expand(
       List<TaskFile> packed, AttemptFolders folders, Consumer<String> waits) {
     List<TaskFile> inputs = new ArrayList<>();
-    patiently(
-        () -> inputs.addAll(ListedFiles.expand(packed, list -> readList(list, folders))), waits);
+    FileRetries.run(
+        FileWaits.LIST,
+        () -> inputs.addAll(ListedFiles.expand(packed, list -> readList(list, folders))),
+        waits);
     return inputs;
   }
 
@@ -292,7 +292,7 @@ public final class AttemptStore {
     }
     Consumer<Runnable> run =
         wait
-            ? step -> patiently(step, why -> steps.progress(1, "storing the outputs: " + why))
+            ? step -> FileRetries.run(FileWaits.OUTPUTS, step, text -> steps.progress(1, text))
             : Runnable::run;
     run.accept(gate);
     List<TaskFile> outputs = new ArrayList<>();
@@ -399,21 +399,5 @@ public final class AttemptStore {
     added.accept(stored.digest());
     files.keep(List.of(stored));
     return TaskFile.of(name, stored);
-  }
-
-  private static void patiently(Runnable step, Consumer<String> waits) {
-    while (true) {
-      try {
-        step.run();
-        return;
-      } catch (FileStoreException e) {
-        if (e.reason() != FileStoreException.Reason.UNAVAILABLE
-            || Thread.currentThread().isInterrupted()) {
-          throw e;
-        }
-        waits.accept("waits, because " + e.getMessage());
-        Deadline.pauseUnlessInterrupted(RETRY_AFTER);
-      }
-    }
   }
 }

@@ -98,7 +98,9 @@ final class ProblemWiring {
                             proof.sealingProblems(),
                             BackupProblems.ofKeys(context.self().directory(), settings.get()),
                             features.gateway.problems(),
-                            CopyProblems.ofLostFiles(context.self().name(), features.files.lost()))
+                            CopyProblems.ofLostFiles(context.self().name(), features.files.lost()),
+                            CopyProblems.ofUnreadableFiles(
+                                context.self().name(), features.files.unreadable()))
                         .flatMap(List::stream)
                         .toList(),
                     features.taskWatch.report(times.get().heldUpAfter(), clock.instant())),

@@ -220,6 +220,11 @@ public final class FileWiring {
     return keeper.lost();
   }
 
+  /** See {@link FileFolder#unreadable}. */
+  public List<Digest> unreadable() {
+    return keeper.unreadable();
+  }
+
   /** Starts to answer other nodes, and to look after the files of this one. */
   public void start() {
     context.spawn(

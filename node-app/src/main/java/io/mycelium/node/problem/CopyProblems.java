@@ -112,6 +112,24 @@ public final class CopyProblems {
                 .problem());
   }
 
+  /** The problem of a member that can't read its copies of these files. */
+  public static List<Problem> ofUnreadableFiles(String member, List<Digest> unreadable) {
+    return unreadable.stream()
+        .limit(1)
+        .map(Digest::hex)
+        .map(
+            first ->
+                Finding.of(
+                        ProblemCode.COPIES_MISSING,
+                        "unreadable-files/" + member,
+                        "%d files of tasks can't be read on this node, such as %s"
+                            .formatted(unreadable.size(), first),
+                        "check the node's disk and the permissions of nodes/%s/files/%s/%s; if it stays unreadable, delete it, so that the fleet uses another copy; in either case, run 'mycelium restart' on that machine"
+                            .formatted(member, first.substring(0, 2), first))
+                    .problem())
+        .toList();
+  }
+
   /** The problem of a volume. */
   public static Optional<Finding> of(ViewsApi.VolumeFacts volume) {
     return Optional.of(volume.state())

@@ -143,6 +143,15 @@ public final class TaskProblems {
               new HeldUp(
                   problem(task, activity, "can't fetch or load its components", "correct that"),
                   List.of()));
+      case AWAITING_FILES ->
+          Optional.of(
+              new HeldUp(
+                  problem(
+                      task,
+                      activity,
+                      "can't fetch its inputs or store its outputs",
+                      "correct that"),
+                  List.of()));
       case FAILING ->
           Optional.of(
               new HeldUp(problem(task, activity, "keeps failing", "correct that"), List.of()));

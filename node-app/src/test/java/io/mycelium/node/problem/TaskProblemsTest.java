@@ -110,6 +110,7 @@ final class TaskProblemsTest {
     add(elsewhere, "job.batch.2", Kind.NO_NODE);
     add(here, "step." + "0".repeat(40) + ".1", Kind.PREPARING);
     add(here, "single", Kind.FAILING);
+    add(here, "reader", Kind.AWAITING_FILES);
     add(here, "long", Kind.WORKING);
     add(here, "later", Kind.PASSIVE);
 
@@ -121,6 +122,7 @@ final class TaskProblemsTest {
             "job-failed:job/batch",
             "resident-failing:resident/agent",
             "task-stuck:steps/app",
+            "task-stuck:task/reader",
             "task-stuck:task/single");
   }
 

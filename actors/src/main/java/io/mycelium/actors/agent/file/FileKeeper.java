@@ -152,6 +152,11 @@ public final class FileKeeper {
     return lost;
   }
 
+  /** See {@link FileFolder#unreadable}. */
+  public List<Digest> unreadable() {
+    return folder.unreadable();
+  }
+
   /** How many files the last pass has left on this node only, since no other node took them. */
   public long singleCopies() {
     return singleCopies;

@@ -9,7 +9,10 @@ import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +87,35 @@ final class DamagedSenderTest extends FileFleetFixture {
     assertThatThrownBy(() -> partly.fetch(file, Progress.NONE)).hasMessageContaining("chunk 1");
 
     assertThat(fleet.holders(file)).containsExactlyInAnyOrder(damaged, unreachable);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"repaired", "moved away", "stored again"})
+  void unreadableCopy_isListedAndKept_untilItIs(String end) throws IOException {
+    Node holder = fleet.start("holder");
+    Node other = fleet.start("other");
+    byte[] content = bytes(3 * MIB);
+    StoredFile file = keep(holder, content);
+    Path copy = holder.files.fetch(file, Progress.NONE);
+    // A check follows no link, so this gives a real error of the system, also to root.
+    Path aside = Files.move(copy, temp.resolve("aside"));
+    Files.createSymbolicLink(copy, aside);
+
+    holder.keeper.scrub(Long.MAX_VALUE);
+
+    assertThat(holder.folder.unreadable()).containsExactly(file.digest());
+    assertThat(fleet.holders(file)).containsExactlyInAnyOrder(holder, other);
+    switch (end) {
+      case "repaired" -> {
+        Files.move(aside, copy, StandardCopyOption.REPLACE_EXISTING);
+        holder.keeper.scrub(Long.MAX_VALUE);
+      }
+      case "moved away" -> Files.delete(copy);
+      default -> keep(holder, content);
+    }
+    assertThat(holder.folder.unreadable()).isEmpty();
+    fleet.after(Duration.ofHours(1));
+    assertThat(copy).hasBinaryContent(content);
   }
 
   /** Three nodes ask for the file, so the next one downloads it through the swarm. */
