@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.instance.FileWaits;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.placement.TaskMemory;

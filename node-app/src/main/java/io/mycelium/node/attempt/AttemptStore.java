@@ -1,10 +1,10 @@
 package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
+import io.mycelium.actors.instance.FileWaits;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.FileWaits;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskId;

@@ -1,6 +1,6 @@
 package io.mycelium.node.attempt;
 
-import io.mycelium.actors.task.FileWaits;
+import io.mycelium.actors.instance.FileWaits;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException;

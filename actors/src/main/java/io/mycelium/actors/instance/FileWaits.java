@@ -1,4 +1,4 @@
-package io.mycelium.actors.task;
+package io.mycelium.actors.instance;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +37,7 @@ public final class FileWaits {
   }
 
   /** Takes the current message; returns since when its step fails, if it still does. */
-  Optional<Instant> since(String message, Instant now) {
+  public Optional<Instant> since(String message, Instant now) {
     Matcher found = TRY.matcher(message);
     if (!found.find()) {
       step = "";
