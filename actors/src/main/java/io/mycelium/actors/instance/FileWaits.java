@@ -14,9 +14,13 @@ public final class FileWaits {
   /** The step that stores the outputs on two nodes. */
   public static final String OUTPUTS = "storing the outputs";
 
+  /** The step of a pipeline's run that reads or writes a sheet or a list of files. */
+  private static final String OF_RUN = "accessing a stored file";
+
   private static final Pattern TRY =
       Pattern.compile(
-          "(fetching input \\d+ of \\d+|" + LIST + "|" + OUTPUTS + ") \\(try \\d+\\): ");
+          "(fetching input \\d+ of \\d+|%s|%s|%s) \\(try \\d+\\): "
+              .formatted(LIST, OUTPUTS, OF_RUN));
 
   /** A try that lasts this long counts as progress, until it fails too. */
   private static final Duration STEADY_AFTER = Duration.ofMinutes(2);

@@ -89,6 +89,9 @@ final class ActivityTimesTest {
     expect(12, Kind.AWAITING_FILES, 12);
     memory.progress(1, "copying the inputs (try 1): waits, because other attempts take the room");
     expect(13, Kind.WORKING, 1);
+
+    memory.progress(0, "accessing a stored file (try 1): waits, because a node is down");
+    expect(14, Kind.AWAITING_FILES, 14);
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 
 /** The port of one run, whose calls are repeated while the fleet does not answer. */
 record Fleet(Steps steps, TaskContext task) {
@@ -18,18 +19,27 @@ record Fleet(Steps steps, TaskContext task) {
 
   /** Calls the port with the run's id; throws {@link CancellationException} once it must stop. */
   <T> T ask(BiFunction<Steps, TaskId, T> call) {
-    for (boolean waited = false; ; waited = true) {
+    return ask(_ -> "", call);
+  }
+
+  /** The same for a call that reads or writes a file. The node lists such waits by this message. */
+  private <T> T askForFile(BiFunction<Steps, TaskId, T> call) {
+    return ask(tries -> "accessing a stored file (try " + tries + "): ", call);
+  }
+
+  private <T> T ask(LongFunction<String> prefix, BiFunction<Steps, TaskId, T> call) {
+    for (long tries = 1; ; tries++) {
       if (task.cancelled()) {
         throw new CancellationException("the run was told to stop");
       }
       try {
         T answer = call.apply(steps, task.task());
-        if (waited) {
+        if (tries > 1) {
           task.progress(0, "");
         }
         return answer;
       } catch (UncheckedIOException e) {
-        task.progress(0, "waits, because " + e.getMessage());
+        task.progress(0, prefix.apply(tries) + "waits, because " + e.getMessage());
         pause();
       }
     }
@@ -46,14 +56,14 @@ record Fleet(Steps steps, TaskContext task) {
 
   /** The files, with the content of each list in its place. */
   List<Entry> expand(List<Entry> packed) {
-    return FileLists.expand(packed, list -> ask((port, run) -> port.read(run, list)));
+    return FileLists.expand(packed, list -> askForFile((port, run) -> port.read(run, list)));
   }
 
   /** The content of a file that fits into memory. */
   byte[] content(Entry file) {
     ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.sizeBytes()));
     while (content.hasRemaining()) {
-      byte[] part = ask((port, run) -> port.content(run, file, content.position()));
+      byte[] part = askForFile((port, run) -> port.content(run, file, content.position()));
       content.put(part);
     }
     return content.array();
@@ -61,6 +71,6 @@ record Fleet(Steps steps, TaskContext task) {
 
   /** The files if they are at most {@code room}, and else lists of them. */
   List<Entry> pack(List<Entry> files, int room) {
-    return FileLists.pack(files, room, list -> ask((port, run) -> port.write(run, list)));
+    return FileLists.pack(files, room, list -> askForFile((port, run) -> port.write(run, list)));
   }
 }

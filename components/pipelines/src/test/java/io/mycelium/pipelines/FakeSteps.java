@@ -44,6 +44,7 @@ final class FakeSteps implements Steps, TaskContext {
   String laterSettings = "";
 
   final List<String> log = new ArrayList<>();
+  final List<String> messages = new ArrayList<>();
 
   /** The attempt is told to stop after this many further calls. */
   int callsLeft = Integer.MAX_VALUE;
@@ -199,7 +200,9 @@ final class FakeSteps implements Steps, TaskContext {
   }
 
   @Override
-  public void progress(double fraction, String message) {}
+  public void progress(double fraction, String message) {
+    messages.add(message);
+  }
 
   @Override
   public void log(String line) {

@@ -132,6 +132,20 @@ final class FileChecks {
     }
   }
 
+  boolean isUnreadable(Digest digest) {
+    return unreadable.contains(digest);
+  }
+
+  /** Like {@link FileFolder#find}, but a failure also marks the copy as unreadable. */
+  Optional<FileCopy> inspect(Digest digest) {
+    try {
+      return folder.find(digest);
+    } catch (FileStoreException e) {
+      unreadable.add(digest);
+      throw e;
+    }
+  }
+
   /** See {@link FileFolder#unreadable}. */
   List<Digest> unreadable() {
     unreadable.removeIf(digest -> Files.notExists(folder.path(digest)));

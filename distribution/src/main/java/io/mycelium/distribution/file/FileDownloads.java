@@ -73,7 +73,9 @@ public final class FileDownloads implements AutoCloseable {
         layout.root(),
         () ->
             SharedContent.ofRange(
-                folder.has(file) ? folder.path(file.digest()) : uploads.path(file), 0, layout));
+                folder.hasReadable(file) ? folder.path(file.digest()) : uploads.path(file),
+                0,
+                layout));
     try {
       return action.apply(beginning);
     } finally {

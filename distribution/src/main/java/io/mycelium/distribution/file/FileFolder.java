@@ -286,6 +286,11 @@ public final class FileFolder {
     return find(file.digest()).filter(copy -> copy.file().equals(file)).isPresent();
   }
 
+  /** The same without a copy that is {@link #unreadable}, which a new one should replace. */
+  public boolean hasReadable(StoredFile file) {
+    return has(file) && !isUnreadable(file.digest());
+  }
+
   static Optional<BasicFileAttributes> attributes(Path file) {
     try {
       return Optional.ofNullable(
@@ -305,7 +310,7 @@ public final class FileFolder {
       return files
           .map(file -> file.getFileName().toString())
           .filter(NAME.asMatchPredicate())
-          .flatMap(name -> find(new Digest(name)).stream())
+          .flatMap(name -> checks.inspect(new Digest(name)).stream())
           .toList();
     } catch (IOException | UncheckedIOException e) {
       throw FileStoreException.io("list " + folder, e);
@@ -367,6 +372,11 @@ public final class FileFolder {
   /** The copies whose last check could not read them. They are kept, since the fault may pass. */
   public List<Digest> unreadable() {
     return checks.unreadable();
+  }
+
+  /** Whether a copy is among the {@link #unreadable} ones. */
+  public boolean isUnreadable(Digest digest) {
+    return checks.isUnreadable(digest);
   }
 
   /** The files that work on this node is about to name. */

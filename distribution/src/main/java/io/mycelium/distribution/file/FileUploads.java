@@ -194,7 +194,7 @@ public final class FileUploads {
     Path path = path(file);
     boolean goesOn = false;
     try {
-      if (folder.has(file)) {
+      if (folder.hasReadable(file)) {
         return file.sizeBytes();
       }
       FileDraft draft = upload.draft;

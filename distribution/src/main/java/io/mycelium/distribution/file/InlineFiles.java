@@ -118,7 +118,10 @@ public final class InlineFiles {
     missing
         .keySet()
         .removeIf(
-            file -> read(folder, file).isPresent() && folder.merge(times.apply(file)).isPresent());
+            file ->
+                !folder.isUnreadable(file.digest())
+                    && read(folder, file).isPresent()
+                    && folder.merge(times.apply(file)).isPresent());
     return missing;
   }
 

@@ -66,7 +66,14 @@ final class DamagedInputEndToEnd {
     await("task reader can't fetch its inputs", "get", "problems");
     assertThat(verbs.done("describe", "task", "reader")).contains(copy.getFileName().toString());
 
+    verbs.refused("run", "show", "main", "--file", input.toString(), "--on", "node-1");
+    await("can't be read on this node, such as " + copy.getFileName(), "get", "problems");
+
     Files.move(copy, folder);
+    Waiting.awaitTrue(
+        "the end of the problem",
+        Duration.ofSeconds(90),
+        () -> !verbs.done("get", "problems").contains("can't be read on this node"));
     await("inputs-unavailable", "describe", "task", "reader");
     assertThat(verbs.done("run", "show", "main", "--file", input.toString(), "--on", worker))
         .contains(content);

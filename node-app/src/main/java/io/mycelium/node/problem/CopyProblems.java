@@ -124,7 +124,7 @@ public final class CopyProblems {
                         "unreadable-files/" + member,
                         "%d files of tasks can't be read on this node, such as %s"
                             .formatted(unreadable.size(), first),
-                        "check the node's disk and the permissions of nodes/%s/files/%s/%s; if it stays unreadable, delete it, so that the fleet uses another copy; in either case, run 'mycelium restart' on that machine"
+                        "check the node's disk and the permissions of nodes/%s/files/%s/%s; if it stays unreadable, delete it, so that the fleet uses another copy, and go on with the file that is named here next; at the end, run 'mycelium restart' on that machine"
                             .formatted(member, first.substring(0, 2), first))
                     .problem())
         .toList();

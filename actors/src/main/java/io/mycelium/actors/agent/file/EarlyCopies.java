@@ -111,7 +111,7 @@ public final class EarlyCopies {
         };
     try {
       // A step that still runs is joined first.
-      while (!fetcher.folder().has(file)) {
+      while (!fetcher.folder().hasReadable(file)) {
         var _ = FileJobs.await(taking.start(file, rest), STEP_EVERY);
       }
     } catch (FileStoreException e) {

@@ -86,15 +86,17 @@ public final class FileEndpoint {
      * The copies on the node's disk. To {@code Take}, none means that the download goes on.
      *
      * @param onWorkers the workers that probably have the large ones; null for none
+     * @param unreadable those of the copies that the node could not read; null for none
      */
     record Copies(
         List<FileCopy> copies,
         @Added @Nullable List<byte[]> contents,
-        @Added @Nullable List<WorkerCopies.Copy> onWorkers)
+        @Added @Nullable List<WorkerCopies.Copy> onWorkers,
+        @Added @Nullable List<Digest> unreadable)
         implements Reply {
       /** Without hints. */
       public Copies(List<FileCopy> copies, @Nullable List<byte[]> contents) {
-        this(copies, contents, null);
+        this(copies, contents, null, null);
       }
     }
 
@@ -145,7 +147,7 @@ public final class FileEndpoint {
     List<FileCopy> copies = FilePeers.copies(folder, ask.digests(), ask.renew());
     if (!Objects.requireNonNullElse(ask.inline(), false)) {
       List<WorkerCopies.Copy> hints = ask.renew() ? List.of() : workers.of(ask.digests());
-      return new Reply.Copies(copies, null, hints.isEmpty() ? null : hints);
+      return FilePeers.surveyed(folder, copies, hints);
     }
     return new Reply.Copies(
         copies,

@@ -120,7 +120,7 @@ public final class FileFetcher {
 
   /** This node's copy, renewed like the given one; empty while its download goes on. */
   Optional<FileCopy> take(FileCopy copy, List<NodeId> holders) {
-    return folder().has(copy.file()) || FileJobs.await(start(copy, holders), TAKE_WAIT)
+    return folder().hasReadable(copy.file()) || FileJobs.await(start(copy, holders), TAKE_WAIT)
         ? folder().merge(copy)
         : Optional.empty();
   }
@@ -134,7 +134,7 @@ public final class FileFetcher {
         () -> {
           places.acquireUninterruptibly();
           try {
-            if (folder().has(file)) {
+            if (folder().hasReadable(file)) {
               return;
             }
             if (FileChunks.isSmall(file)) {

@@ -81,7 +81,7 @@ public record FileGroups(FilePeers peers) {
     return files.stream()
         .filter(InlineFiles::fits)
         .distinct()
-        .filter(file -> !peers.folder().has(file))
+        .filter(file -> !peers.folder().hasReadable(file))
         .toList();
   }
 

@@ -52,7 +52,7 @@ public final class FileHandover {
     Set<NodeId> self = Set.of(peers.nodes().get().self());
     List<FileCopy> last =
         own.stream()
-            .filter(copy -> copy.file().sizeBytes() > 0 && survey.holders(copy.file()).equals(self))
+            .filter(copy -> copy.file().sizeBytes() > 0 && survey.counted(copy.file()).equals(self))
             .sorted(Comparator.comparingLong(copy -> copy.file().sizeBytes()))
             .toList();
     last.forEach(copy -> remaining.add(copy.file().digest()));

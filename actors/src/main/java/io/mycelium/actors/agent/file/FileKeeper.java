@@ -64,6 +64,7 @@ public final class FileKeeper {
   private long fullUntilMs;
   private final Set<NodeId> known;
   private @Nullable FileNodes seen;
+  private List<Digest> seenUnreadable = List.of();
   private long dueMs = Long.MAX_VALUE;
   private long passedMs;
   private long lossesCheckedMs;
@@ -102,12 +103,17 @@ public final class FileKeeper {
     eraser = action;
   }
 
-  /** Makes a pass if one is due: regularly, and soon after the nodes have changed. One caller. */
+  /**
+   * Makes a pass if one is due: regularly, and soon after the nodes or the unreadable copies have
+   * changed. One caller.
+   */
   public void round() {
     files.fetcher().early().dropIdle(IDLE_UPLOAD);
     FileNodes now = peers.nodes().get();
-    if (!now.equals(seen)) {
+    List<Digest> unreadable = folder.unreadable();
+    if (!now.equals(seen) || !unreadable.equals(seenUnreadable)) {
       seen = now;
+      seenUnreadable = unreadable;
       dueMs = Math.min(dueMs, folder.nowMs() + limits.healAfter().toMillis());
     }
     if (noteNewMembers(now) || folder.nowMs() >= dueMs || folder.nowMs() < passedMs) {
@@ -176,7 +182,7 @@ public final class FileKeeper {
               .flatMap(copy -> carryOut(facts(copy, survey, open, nodes), times).stream())
               .gather(
                   Gatherers.mapConcurrent(
-                      COPIES_AT_ONCE, copy -> heal(copy, survey.holders(copy.file()))))
+                      COPIES_AT_ONCE, copy -> heal(copy, survey.counted(copy.file()))))
               .filter(healed -> !healed)
               .count();
     }
@@ -208,7 +214,7 @@ public final class FileKeeper {
   private Facts facts(
       FileCopy own, FilePeers.Survey survey, Optional<FileReferences> open, FileNodes nodes) {
     Digest digest = own.file().digest();
-    Set<NodeId> holders = survey.holders(own.file());
+    Set<NodeId> holders = survey.counted(own.file());
     return new Facts(
         own,
         open.map(all -> all.to(digest).isPresent() ? Need.NEEDED : Need.UNNEEDED)
@@ -262,7 +268,7 @@ public final class FileKeeper {
           Facts file = facts(copy, survey, open, nodes);
           // Other copies of a file that was erased and stored again may be about to go.
           if (nodes.isSurplus(
-              copy.file().digest(), survey.holders(copy.file(), file.erasedUntilMs()))) {
+              copy.file().digest(), survey.counted(copy.file(), file.erasedUntilMs()))) {
             folder.removeSurplus(copy);
           } else {
             var _ = carryOut(file, times);
@@ -304,11 +310,12 @@ public final class FileKeeper {
 
   /** How many files of this node have no copy on another node that answers. */
   long lastCopies() {
+    Set<NodeId> self = Set.of(peers.nodes().get().self());
     long last = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
       List<FileCopy> own = folder.list(group);
       FilePeers.Survey survey = survey(own);
-      last += own.stream().filter(copy -> survey.holders(copy.file()).size() == 1).count();
+      last += own.stream().filter(copy -> survey.counted(copy.file()).equals(self)).count();
     }
     return last;
   }

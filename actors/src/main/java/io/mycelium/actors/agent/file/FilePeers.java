@@ -74,6 +74,7 @@ public record FilePeers(
   /** Which members have which files, which have answered, and their hints about workers. */
   public record Survey(
       Map<Digest, Map<NodeId, FileCopy>> copies,
+      Map<Digest, Set<NodeId>> unreadable,
       Set<NodeId> answered,
       Set<WorkerCopies.Copy> onWorkers) {
     /** The nodes that have the file in its size. */
@@ -81,13 +82,25 @@ public record FilePeers(
       return holders(file, Long.MIN_VALUE);
     }
 
-    /** The same without the copies that an erasure up to this time covers. */
-    Set<NodeId> holders(StoredFile file, long erasedUntilMs) {
+    private Set<NodeId> holders(StoredFile file, long erasedUntilMs) {
       return copies.getOrDefault(file.digest(), Map.of()).entrySet().stream()
           .filter(each -> each.getValue().file().equals(file))
           .filter(each -> !FileDecisions.isErased(each.getValue(), erasedUntilMs))
           .map(Map.Entry::getKey)
           .collect(Collectors.toSet());
+    }
+
+    /** The holders whose copies count. Unreadable ones count only if there is no other. */
+    Set<NodeId> counted(StoredFile file) {
+      return counted(file, Long.MIN_VALUE);
+    }
+
+    /** The same without the copies that an erasure up to this time covers. */
+    Set<NodeId> counted(StoredFile file, long erasedUntilMs) {
+      Set<NodeId> all = holders(file, erasedUntilMs);
+      Set<NodeId> readable = new HashSet<>(all);
+      readable.removeAll(unreadable.getOrDefault(file.digest(), Set.of()));
+      return readable.isEmpty() ? all : readable;
     }
 
     /** A file that some node has, with the latest times of its copies. */
@@ -111,11 +124,23 @@ public record FilePeers(
         .toList();
   }
 
+  /** A node's answer to a survey. */
+  static Reply surveyed(FileFolder folder, List<FileCopy> copies, List<WorkerCopies.Copy> hints) {
+    List<Digest> unreadable =
+        copies.stream().map(copy -> copy.file().digest()).filter(folder::isUnreadable).toList();
+    return new Reply.Copies(
+        copies, null, hints.isEmpty() ? null : hints, unreadable.isEmpty() ? null : unreadable);
+  }
+
   /** Asks this node and every reachable one; {@code renew} counts the files as stored now. */
   public Survey survey(List<Digest> digests, boolean renew, Duration limit) {
     FileNodes now = nodes.get();
     Survey survey =
-        new Survey(new HashMap<>(), new HashSet<>(now.reachable().keySet()), new HashSet<>());
+        new Survey(
+            new HashMap<>(),
+            new HashMap<>(),
+            new HashSet<>(now.reachable().keySet()),
+            new HashSet<>());
     for (List<Digest> batch :
         digests.stream().gather(Gatherers.windowFixed(MAX_DIGESTS)).toList()) {
       Map<NodeId, CompletionStage<Reply>> asked = new HashMap<>();
@@ -131,10 +156,15 @@ public record FilePeers(
                           limit)));
       asked.put(
           now.self(),
-          CompletableFuture.completedStage(new Reply.Copies(copies(folder, batch, renew), null)));
+          CompletableFuture.completedStage(
+              surveyed(folder, copies(folder, batch, renew), List.of())));
       asked.forEach(
           (node, reply) -> {
-            if (await(reply) instanceof Reply.Copies(List<FileCopy> copies, _, var hints)) {
+            if (await(reply)
+                instanceof Reply.Copies(List<FileCopy> copies, _, var hints, var unreadable)) {
+              for (Digest digest : Objects.requireNonNullElse(unreadable, List.<Digest>of())) {
+                survey.unreadable().computeIfAbsent(digest, _ -> new HashSet<>()).add(node);
+              }
               survey.onWorkers().addAll(Objects.requireNonNullElse(hints, List.of()));
               copies.forEach(
                   copy ->

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,18 +97,14 @@ final class DamagedSenderTest extends FileFleetFixture {
     Node other = fleet.start("other");
     byte[] content = bytes(3 * MIB);
     StoredFile file = keep(holder, content);
-    Path copy = holder.files.fetch(file, Progress.NONE);
-    // A check follows no link, so this gives a real error of the system, also to root.
-    Path aside = Files.move(copy, temp.resolve("aside"));
-    Files.createSymbolicLink(copy, aside);
 
-    holder.keeper.scrub(Long.MAX_VALUE);
+    Path copy = makeUnreadable(holder, file);
 
     assertThat(holder.folder.unreadable()).containsExactly(file.digest());
     assertThat(fleet.holders(file)).containsExactlyInAnyOrder(holder, other);
     switch (end) {
       case "repaired" -> {
-        Files.move(aside, copy, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(temp.resolve("aside"), copy, StandardCopyOption.REPLACE_EXISTING);
         holder.keeper.scrub(Long.MAX_VALUE);
       }
       case "moved away" -> Files.delete(copy);
@@ -116,6 +113,86 @@ final class DamagedSenderTest extends FileFleetFixture {
     assertThat(holder.folder.unreadable()).isEmpty();
     fleet.after(Duration.ofHours(1));
     assertThat(copy).hasBinaryContent(content);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {9, 200_000, 3 * MIB})
+  void unreadableCopy_doesNotCount_andIsReplaced(int size) throws IOException {
+    Node holder = fleet.start("holder");
+    Node other = fleet.start("other");
+    byte[] content = bytes(size);
+    StoredFile file = keep(holder, content);
+    fleet.after(Duration.ZERO);
+    Path copy = makeUnreadable(holder, file);
+
+    assertThat(other.keeper.lastCopies()).isOne();
+    assertThat(holder.keeper.lastCopies()).isZero();
+
+    fleet.after(Duration.ofSeconds(1));
+    assertThat(holder.folder.unreadable()).isEmpty();
+    assertThat(Files.isSymbolicLink(copy)).isFalse();
+    assertThat(copy).hasBinaryContent(content);
+  }
+
+  @Test
+  void lastReadableCopy_isHandedOver() throws IOException {
+    Node holder = fleet.start("holder");
+    Node other = fleet.start("other");
+    byte[] content = bytes(3 * MIB);
+    StoredFile file = keep(holder, content);
+    var _ = makeUnreadable(holder, file);
+
+    new FileHandover(other.files.peers(), holder.id::equals).run(Set.of());
+    other.stop();
+
+    assertThat(holder.files.fetch(file, Progress.NONE)).hasBinaryContent(content);
+  }
+
+  @Test
+  void onlyCopy_stillCounts_whileItIsUnreadable() throws IOException {
+    Node holder = fleet.start("holder");
+    var _ = makeUnreadable(holder, keep(holder, bytes(9)));
+
+    assertThat(holder.keeper.lastCopies()).isOne();
+  }
+
+  @Test
+  void copyThatIsReadableAgain_isASource_andCountsAfterTheNextPass() throws IOException {
+    Node holder = fleet.start("holder");
+    Node other = fleet.start("other");
+    StoredFile file = keep(holder, bytes(9));
+    Path copy = makeUnreadable(holder, file);
+    Files.move(temp.resolve("aside"), copy, StandardCopyOption.REPLACE_EXISTING);
+    assertThat(other.files.peers().survey(file.digest()).holders(file)).contains(holder.id);
+
+    fleet.after(Duration.ofSeconds(1));
+
+    assertThat(holder.folder.unreadable()).isEmpty();
+    assertThat(other.keeper.lastCopies()).isZero();
+  }
+
+  @Test
+  void copyWithUnreadableAttributes_isListed_andLastCopiesAreNotGuessed() throws IOException {
+    Node holder = fleet.start("holder");
+    StoredFile file = keep(holder, bytes(9));
+    Path copy = holder.files.fetch(file, Progress.NONE);
+    Files.delete(copy);
+    Files.createSymbolicLink(copy, copy);
+
+    assertThatThrownBy(holder.keeper::lastCopies).hasMessageContaining(file.digest().hex());
+
+    assertThat(holder.folder.unreadable()).containsExactly(file.digest());
+    Files.delete(copy);
+    assertThat(holder.folder.unreadable()).isEmpty();
+  }
+
+  /** Returns the path of the copy, which the node's check has then failed to read. */
+  private Path makeUnreadable(Node node, StoredFile file) throws IOException {
+    Path copy = node.files.fetch(file, Progress.NONE);
+    // A check follows no link, so this gives a real error of the system, also to root.
+    Files.createSymbolicLink(copy, Files.move(copy, temp.resolve("aside")));
+    node.keeper.scrub(Long.MAX_VALUE);
+    return copy;
   }
 
   /** Three nodes ask for the file, so the next one downloads it through the swarm. */

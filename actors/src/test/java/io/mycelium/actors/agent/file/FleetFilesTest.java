@@ -438,7 +438,8 @@ final class FleetFilesTest extends FileFleetFixture {
             new Reply.Copies(
                 List.of(copy),
                 List.of(bytes(9)),
-                List.of(new WorkerCopies.Copy(new NodeId("ab".repeat(32)), copy.file().digest()))),
+                List.of(new WorkerCopies.Copy(new NodeId("ab".repeat(32)), copy.file().digest())),
+                List.of(copy.file().digest())),
             new Reply.Chunks(bytes(32)),
             new Reply.Last(1),
             new Reply.Room(true),
