@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Releases and components as they are shown, from the release log that was verified here. */
@@ -41,7 +42,13 @@ public final class ReleaseView {
 
   /** All releases in the order of the log, not yet as they are shown. */
   public static List<Release> inOrder(ReleaseLog log) {
+    return inOrder(log, _ -> true);
+  }
+
+  /** The same for some components. */
+  public static List<Release> inOrder(ReleaseLog log, Predicate<ComponentId> wanted) {
     return log.components().stream()
+        .filter(wanted)
         .flatMap(component -> log.releases(component).stream())
         .sorted(Comparator.comparingLong(Release::index))
         .toList();

@@ -12,12 +12,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Shows the components that have releases. */
 public record ComponentListing(NodeContext context, EntityClient asking, NodeListing nodes)
     implements Listing {
   @Override
   public List<Resource> list() {
+    return list(_ -> true);
+  }
+
+  private List<Resource> list(Predicate<ComponentId> wanted) {
     Map<ComponentId, List<String>> placed = new HashMap<>();
     nodes
         .instanceIds()
@@ -28,6 +33,7 @@ public record ComponentListing(NodeContext context, EntityClient asking, NodeLis
                     .add(id.node().value()));
     var log = context.registry().log();
     return log.components().stream()
+        .filter(wanted)
         .map(
             component ->
                 ReleaseView.component(log, component, placed.getOrDefault(component, List.of())))
@@ -36,7 +42,11 @@ public record ComponentListing(NodeContext context, EntityClient asking, NodeLis
 
   @Override
   public Optional<Resource> describe(String name) {
-    return Listing.super.describe(name).map(this::withSettings).map(new VersionPins(asking)::addTo);
+    // Every run of a program asks for this, and showing a component resolves its dependencies.
+    return list(component -> component.value().equals(name)).stream()
+        .findFirst()
+        .map(this::withSettings)
+        .map(new VersionPins(asking)::addTo);
   }
 
   private Resource withSettings(Resource component) {

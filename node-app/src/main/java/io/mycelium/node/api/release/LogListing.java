@@ -1,6 +1,7 @@
 package io.mycelium.node.api.release;
 
 import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.api.ComponentId;
 import io.mycelium.audit.views.ReleaseView;
 import io.mycelium.audit.views.StatementView;
 import io.mycelium.distribution.release.LogEntry;
@@ -37,7 +38,7 @@ public record LogListing<T>(
     return new LogListing<Release>(
         ResourceKind.RELEASES,
         query ->
-            ReleaseView.inOrder(registry.log()).stream()
+            ReleaseView.inOrder(registry.log(), component -> mayPass(component, query)).stream()
                 .filter(
                     release ->
                         mayPass(release, query) || name.apply(release).equals(query.cursor()))
@@ -47,6 +48,12 @@ public record LogListing<T>(
           LongFunction<@Nullable Instant> time = times.current();
           return release -> ReleaseView.of(release, registry.verified(), time);
         });
+  }
+
+  private static boolean mayPass(ComponentId component, ListQuery query) {
+    return query.component().isEmpty()
+        || query.component().equals(component.value())
+        || query.cursor().startsWith(component.value());
   }
 
   private static boolean mayPass(Release release, ListQuery query) {
