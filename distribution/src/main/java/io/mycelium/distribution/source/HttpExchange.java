@@ -2,10 +2,12 @@ package io.mycelium.distribution.source;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLHandshakeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,19 +122,41 @@ final class HttpExchange {
     }
   }
 
-  /** Sends a request and returns the answer after logins, redirects and retries. */
+  /** Sends a request that is safe to repeat; the answer follows logins, redirects and retries. */
   HttpResponse<InputStream> send(Request request) {
     return retried(() -> sendOnce(request));
   }
 
   private HttpResponse<InputStream> retried(Supplier<HttpResponse<InputStream>> attempt) {
     for (int repeated = 0; ; repeated++) {
-      HttpResponse<InputStream> response = attempt.get();
-      if (!Retries.isTemporary(response.statusCode()) || repeated == settings.retries().max()) {
+      boolean last = repeated == settings.retries().max();
+      HttpResponse<InputStream> response;
+      try {
+        response = attempt.get();
+      } catch (SourceException e) {
+        if (last || !isClosedConnection(e)) {
+          throw e;
+        }
+        LOG.debug("{}; trying another connection", e.getMessage());
+        continue;
+      }
+      if (last || !Retries.isTemporary(response.statusCode())) {
         return response;
       }
       backOff(response.uri(), refused(response), repeated);
     }
+  }
+
+  /**
+   * Whether an established connection ended before the answer. A server or proxy may close an idle
+   * one just as it is reused, and the JDK then repeats only GET and HEAD, and only once.
+   */
+  private static boolean isClosedConnection(SourceException failure) {
+    return failure.isTemporary()
+        && failure.getCause() instanceof IOException cause
+        && !(cause instanceof ConnectException
+            || cause instanceof HttpTimeoutException
+            || cause instanceof SSLHandshakeException);
   }
 
   /** Waits before an attempt that follows a temporary failure. */

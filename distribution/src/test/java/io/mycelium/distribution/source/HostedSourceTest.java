@@ -310,6 +310,38 @@ class HostedSourceTest {
         .containsSequence("PUT", "HEAD", "POST", "PUT");
   }
 
+  /** Three in a row, since the JDK itself repeats a GET once. */
+  @ParameterizedTest
+  @ValueSource(strings = {"GET .*/manifests/.*", "POST .*", "PUT .*/upload", "PUT .*/manifests/.*"})
+  void upload_whoseConnectionsAreClosedWithoutAnAnswer_isRepeated(String request)
+      throws IOException {
+    AtomicInteger closed = new AtomicInteger();
+    registry.habit =
+        exchange ->
+            (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath())
+                    .matches(request)
+                && closed.incrementAndGet() <= 3;
+
+    mirror();
+
+    assertThat(closed).hasValueGreaterThan(3);
+    assertHasTheBlob(registry);
+    assertServesChunks("oci+http://HOST/fleet", 0);
+  }
+
+  @Test
+  void server_thatClosesEachConnectionWithoutAnAnswer_isGivenUp() {
+    registry.habit =
+        exchange ->
+            exchange.getRequestMethod().equals("PUT")
+                && exchange.getRequestURI().getPath().contains("/manifests/");
+
+    assertThatThrownBy(this::mirror).hasMessageStartingWith("no answer from");
+    assertThat(registry.requests)
+        .filteredOn(line -> line.matches("PUT .*/manifests/.*"))
+        .hasSize(1 + HostedRegistry.SETTINGS.retries().max());
+  }
+
   @Test
   void upload_followsRedirectsWithoutTheLogin_andARedirectOfHeadProvesNothing() throws IOException {
     registry.habit =
