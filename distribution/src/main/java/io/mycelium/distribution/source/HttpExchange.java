@@ -124,23 +124,22 @@ final class HttpExchange {
 
   /** Sends a request that is safe to repeat; the answer follows logins, redirects and retries. */
   HttpResponse<InputStream> send(Request request) {
-    return retried(() -> sendOnce(request));
+    for (int repeated = 0; ; repeated++) {
+      try {
+        return retried(() -> sendOnce(request));
+      } catch (SourceException e) {
+        if (!isClosedConnection(e, request.target()) || repeated == settings.retries().max()) {
+          throw e;
+        }
+        LOG.debug("{}; trying another connection", e.getMessage());
+      }
+    }
   }
 
   private HttpResponse<InputStream> retried(Supplier<HttpResponse<InputStream>> attempt) {
     for (int repeated = 0; ; repeated++) {
-      boolean last = repeated == settings.retries().max();
-      HttpResponse<InputStream> response;
-      try {
-        response = attempt.get();
-      } catch (SourceException e) {
-        if (last || !isClosedConnection(e)) {
-          throw e;
-        }
-        LOG.debug("{}; trying another connection", e.getMessage());
-        continue;
-      }
-      if (last || !Retries.isTemporary(response.statusCode())) {
+      HttpResponse<InputStream> response = attempt.get();
+      if (!Retries.isTemporary(response.statusCode()) || repeated == settings.retries().max()) {
         return response;
       }
       backOff(response.uri(), refused(response), repeated);
@@ -151,12 +150,14 @@ final class HttpExchange {
    * Whether an established connection ended before the answer. A server or proxy may close an idle
    * one just as it is reused, and the JDK then repeats only GET and HEAD, and only once.
    */
-  private static boolean isClosedConnection(SourceException failure) {
+  private static boolean isClosedConnection(SourceException failure, URI target) {
     return failure.isTemporary()
         && failure.getCause() instanceof IOException cause
         && !(cause instanceof ConnectException
             || cause instanceof HttpTimeoutException
-            || cause instanceof SSLHandshakeException);
+            || cause instanceof SSLHandshakeException
+            // A proxy's refusal of a tunnel has no type of its own, and no underlying error.
+            || ("https".equalsIgnoreCase(target.getScheme()) && cause.getCause() == null));
   }
 
   /** Waits before an attempt that follows a temporary failure. */

@@ -166,6 +166,19 @@ class ProxySourceTest {
     }
   }
 
+  @Test
+  void tunnel_thatTheProxyRefuses_isAskedForOnce() throws IOException {
+    SignedSample sample = SignedSample.in(folder);
+    try (Software.Server proxy = proxy("ConnectPort 443")) {
+      String address = "oci://127.0.0.1:%d/fleet".formatted(proxy.port());
+      Source source = Sources.open(through("fleet:secret@127.0.0.1:" + proxy.port(), address));
+      try (SourceSession session = source.session(sample.layout())) {
+        assertThatThrownBy(session::available).hasMessageContaining("403");
+      }
+      assertThat(folder.resolve("proxy/server.log")).content().containsOnlyOnce("CONNECT 127.");
+    }
+  }
+
   private static SourceSettings through(String proxy, String address) {
     return new SourceSettings(
         URI.create(address),
