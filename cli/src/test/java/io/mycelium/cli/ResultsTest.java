@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +36,12 @@ final class ResultsTest {
 
   @BeforeAll
   void start(@TempDir Path data) throws IOException {
-    node = new ScriptedNode(data, (path, _) -> answers.getOrDefault(path, 404));
+    node = new ScriptedNode(data, (path, _) -> answer(path));
+  }
+
+  private Object answer(String path) {
+    Object answer = answers.getOrDefault(path, 404);
+    return answer instanceof Supplier<?> changing ? changing.get() : answer;
   }
 
   @AfterAll
@@ -289,6 +296,27 @@ final class ResultsTest {
     answers.put("/v1/schedules/s/remove", resource("s", Map.of("schedule", "s")));
     assertThat(said(0, "schedule trigger s")).contains("job cancel s.manual-1");
     assertThat(said(0, "schedule remove s")).contains("job cancel s.manual-1");
+  }
+
+  @Test
+  void run_waitsForAFleetThatIsAway_untilItsTimeout() {
+    task("t", "succeeded", "1.0.1");
+    Object ended = Objects.requireNonNull(answers.get("/v1/tasks/t"));
+
+    answerAfterAnOutage(ended);
+    assertThat(said(0, "run app main --id t")).contains("Waiting for the fleet: status 503", "new");
+
+    answerAfterAnOutage(503);
+    assertThat(said(1, "run app main --id t --timeout 2")).contains("goes on", "To return to it");
+  }
+
+  /** Ten requests take longer than the second for which the client repeats one by itself. */
+  private void answerAfterAnOutage(Object last) {
+    task("t", "running", "1.0.1");
+    List<Object> phases = List.of(Objects.requireNonNull(answers.get("/v1/tasks")), 503, last);
+    AtomicInteger asked = new AtomicInteger();
+    answers.put(
+        "/v1/tasks/t", (Supplier<?>) () -> phases.get(Math.min(2, asked.getAndIncrement() / 10)));
   }
 
   @Test

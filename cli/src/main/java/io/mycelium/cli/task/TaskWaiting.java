@@ -7,11 +7,14 @@ import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ProgressBar;
+import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Table;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.JobClient;
+import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TaskStatusFacts;
@@ -24,10 +27,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Waits until a task is over. */
+/** Waits until a task is over, also while the fleet does not answer. */
 public final class TaskWaiting {
   /** A wait ends at once with its task, and otherwise after this time, to show progress. */
   private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
@@ -90,7 +95,7 @@ public final class TaskWaiting {
   public JsonNode await(ApiClient client, TaskId task, PrintWriter err) {
     FleetClient fleet = new FleetClient(client);
     long end = System.nanoTime() + limit.toNanos();
-    return follow(fleet.await(task, turn(end)), fleet, end, limit, err);
+    return follow(next(task, fleet, end, err), fleet, end, limit, err);
   }
 
   private JsonNode follow(
@@ -114,9 +119,26 @@ public final class TaskWaiting {
                     atMost.toSeconds(),
                     task.reason().isEmpty() ? "" : ": " + task.reason()));
       }
-      task = fleet.await(id, turn(end));
+      task = next(id, fleet, end, err);
     }
     return task.json();
+  }
+
+  /** The task after one turn of waiting, or as soon as the fleet answers again. */
+  private static Task next(TaskId id, FleetClient fleet, long endNanos, PrintWriter err) {
+    ProgressLines lines = new ProgressLines(err, "Waiting for the fleet: ");
+    while (true) {
+      try {
+        return fleet.await(id, turn(endNanos));
+      } catch (RefusedException e) {
+        if (!JobClient.isPassing(e) || System.nanoTime() - endNanos >= 0) {
+          throw e;
+        }
+        lines.accept(TerminalText.line(String.valueOf(e.getMessage())));
+        // A node that refuses as overloaded answers at once.
+        Polling.pause(RETRY_AFTER);
+      }
+    }
   }
 
   private static Duration turn(long endNanos) {
