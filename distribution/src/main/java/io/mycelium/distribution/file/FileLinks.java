@@ -65,12 +65,13 @@ public final class FileLinks {
   }
 
   /**
-   * Deletes a link that still has the bytes of the file, or is gone already. Returns false, and
-   * keeps the link, if it is damaged.
+   * Deletes a link that still has the bytes of the file. Returns false, and keeps the link, if it
+   * is damaged. A link that is gone already is judged by the store's copy, to which it led.
    */
   public boolean removeIfSound(StoredFile file, Path link, Progress progress) throws IOException {
     if (Files.notExists(link)) {
-      return true;
+      return folder.open(file.digest(), progress).isPresent()
+          || !folder.deletions().damaged().contains(file.digest());
     }
     boolean isSound = isSoundCopy(file, link, progress) || hasDigest(file, link, progress);
     if (isSound) {

@@ -35,6 +35,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy is changed behind the node's back, and keeps its size and modification time. */
@@ -180,6 +181,23 @@ class DamagedInputTest {
                 damage(input);
               }
               var _ = files.add(root.resolve("upload"));
+            });
+
+    assertThat(end).startsWith(isDamaged ? DISCARDED : "succeeded");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, false", "100, true", "3145728, false", "3145728, true"})
+  void input_thatItsComponentDeletes_isJudgedByTheStoresCopy(int sizeBytes, boolean isDamaged)
+      throws IOException {
+    String end =
+        run(
+            stored("in", sizeBytes),
+            input -> {
+              if (isDamaged) {
+                damage(input);
+              }
+              assertThat(input.toFile().delete()).isTrue();
             });
 
     assertThat(end).startsWith(isDamaged ? DISCARDED : "succeeded");
