@@ -141,8 +141,19 @@ final class FileChecks {
     try {
       return folder.find(digest);
     } catch (FileStoreException e) {
-      unreadable.add(digest);
+      if (unreadable.add(digest)) {
+        LOG.warn("this node's copy of a file is unreadable: {}", e.getMessage());
+      }
       throw e;
+    }
+  }
+
+  /** The same, but empty after a failure. */
+  Optional<FileCopy> inspectOrSkip(Digest digest) {
+    try {
+      return inspect(digest);
+    } catch (FileStoreException _) {
+      return Optional.empty();
     }
   }
 

@@ -28,6 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -84,7 +85,7 @@ public final class FileFolder {
     }
     this.forcesGroups = FolderForce.isSafe(root);
     for (int group = 0; group < GROUPS; group++) {
-      list(group).forEach(copy -> quota.added(copy.file().sizeBytes()));
+      listAccessible(group).forEach(copy -> quota.added(copy.file().sizeBytes()));
     }
   }
 
@@ -237,7 +238,7 @@ public final class FileFolder {
 
   private synchronized void place(Verified verified, FileCopy arrived) throws IOException {
     StoredFile file = arrived.file();
-    Optional<FileCopy> before = find(file.digest());
+    Optional<FileCopy> before = findAccessible(file.digest());
     FileCopy copy = before.map(arrived::merged).orElse(arrived);
     if (FileDecisions.isErased(copy, deletions.erasedUntilMs(file.digest()))) {
       throw new FileStoreException(
@@ -275,6 +276,11 @@ public final class FileFolder {
         : attributes(path(digest)).map(found -> copyOf(digest, found));
   }
 
+  /** The same, but a copy whose attributes can't be read is absent, and {@link #unreadable}. */
+  public Optional<FileCopy> findAccessible(Digest digest) {
+    return checks.inspectOrSkip(digest);
+  }
+
   private FileCopy copyOf(Digest digest, BasicFileAttributes found) {
     StoredFile file = new StoredFile(digest, Math.min(found.size(), StoredFile.MAX_BYTES));
     long keptAtMs = found.lastModifiedTime().toMillis();
@@ -288,7 +294,7 @@ public final class FileFolder {
 
   /** The same without a copy that is {@link #unreadable}, which a new one should replace. */
   public boolean hasReadable(StoredFile file) {
-    return has(file) && !isUnreadable(file.digest());
+    return !isUnreadable(file.digest()) && has(file);
   }
 
   static Optional<BasicFileAttributes> attributes(Path file) {
@@ -302,6 +308,15 @@ public final class FileFolder {
 
   /** The files of one of the {@link #GROUPS}. */
   public List<FileCopy> list(int group) {
+    return list(group, checks::inspect);
+  }
+
+  /** The same by {@link #findAccessible}. */
+  public List<FileCopy> listAccessible(int group) {
+    return list(group, this::findAccessible);
+  }
+
+  private List<FileCopy> list(int group, Function<Digest, Optional<FileCopy>> inspect) {
     Path folder = root.resolve(HexFormat.of().toHexDigits((byte) group));
     if (Files.notExists(folder)) {
       return List.of();
@@ -310,7 +325,7 @@ public final class FileFolder {
       return files
           .map(file -> file.getFileName().toString())
           .filter(NAME.asMatchPredicate())
-          .flatMap(name -> checks.inspect(new Digest(name)).stream())
+          .flatMap(name -> inspect.apply(new Digest(name)).stream())
           .toList();
     } catch (IOException | UncheckedIOException e) {
       throw FileStoreException.io("list " + folder, e);

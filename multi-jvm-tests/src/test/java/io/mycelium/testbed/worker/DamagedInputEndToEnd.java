@@ -79,6 +79,24 @@ final class DamagedInputEndToEnd {
         .contains(content);
   }
 
+  @Test
+  void onlyCopy_thatCannotBeRead_isReplacedByTheNextUpload() throws IOException {
+    var _ = startWithAWorker();
+    // Small files are uploaded in groups, and others in parts.
+    for (int size : new int[] {100, 2 << 20}) {
+      Path input = Files.writeString(fleet.work().resolve("in.txt"), "x".repeat(size));
+      // A check follows no link, so this gives a real error of the system, also to root.
+      Path copy = Files.createSymbolicLink(storeAndDeleteTheCopy(input), input);
+      String[] run = {"run", "show", "main", "--file", input.toString(), "--on", "node-1"};
+      verbs.refused(run);
+
+      verbs.done(run);
+
+      assertThat(Files.isSymbolicLink(copy)).isFalse();
+      assertThat(copy).hasSameBinaryContentAs(input);
+    }
+  }
+
   private void await(String text, String... verb) {
     Waiting.awaitTrue(text, Duration.ofSeconds(90), () -> verbs.done(verb).contains(text));
   }

@@ -298,7 +298,7 @@ public final class WorkerFiles implements FileStore {
 
   private void delete(Predicate<FileCopy> due) {
     IntStream.range(0, FileFolder.GROUPS)
-        .mapToObj(folder::list)
+        .mapToObj(folder::listAccessible)
         .flatMap(List::stream)
         .sorted(Comparator.comparingLong(FileCopy::keptAtMs))
         .forEachOrdered(

@@ -41,8 +41,10 @@ public final class FileHandover {
     for (int group = 0;
         group < FileFolder.GROUPS && !staying.nodes().get().others().isEmpty();
         group++) {
-      handOver(peers, peers.folder().list(group));
+      handOver(peers, peers.folder().listAccessible(group));
     }
+    // This fails for a copy that was skipped, since that may be the last one.
+    peers.folder().unreadable().forEach(peers.folder()::find);
   }
 
   private void handOver(FilePeers peers, List<FileCopy> own) {

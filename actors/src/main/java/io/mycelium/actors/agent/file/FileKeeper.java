@@ -175,7 +175,7 @@ public final class FileKeeper {
     Times times = beginExpiry(open, askedMs);
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
-      List<FileCopy> own = folder.list(group);
+      List<FileCopy> own = folder.listAccessible(group);
       FilePeers.Survey survey = survey(own);
       failed +=
           own.stream()
@@ -262,7 +262,7 @@ public final class FileKeeper {
       FileNodes nodes = peers.nodes().get();
       Times times = beginExpiry(open, askedMs);
       for (int group = 0; group < FileFolder.GROUPS && !enough.getAsBoolean(); group++) {
-        List<FileCopy> own = folder.list(group);
+        List<FileCopy> own = folder.listAccessible(group);
         FilePeers.Survey survey = survey(own);
         for (FileCopy copy : own) {
           Facts file = facts(copy, survey, open, nodes);
@@ -323,7 +323,7 @@ public final class FileKeeper {
   /** Hashes every file once, at this rate, and replaces a damaged copy by another node's. */
   public void scrub(long bytesPerSecond) {
     for (int group = 0; group < FileFolder.GROUPS; group++) {
-      for (FileCopy copy : folder.list(group)) {
+      for (FileCopy copy : folder.listAccessible(group)) {
         try {
           if (!folder.verify(copy.file().digest())) {
             var _ = files.fetch(copy.file(), Progress.NONE);

@@ -35,6 +35,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -98,9 +99,19 @@ public record FilePeers(
     /** The same without the copies that an erasure up to this time covers. */
     Set<NodeId> counted(StoredFile file, long erasedUntilMs) {
       Set<NodeId> all = holders(file, erasedUntilMs);
-      Set<NodeId> readable = new HashSet<>(all);
-      readable.removeAll(unreadable.getOrDefault(file.digest(), Set.of()));
+      Set<NodeId> readable = readable(file, all);
       return readable.isEmpty() ? all : readable;
+    }
+
+    /** Whether some node has the file, and has not failed to read it. */
+    public boolean hasReadable(StoredFile file) {
+      return !readable(file, holders(file)).isEmpty();
+    }
+
+    private Set<NodeId> readable(StoredFile file, Set<NodeId> holders) {
+      Set<NodeId> readable = new HashSet<>(holders);
+      readable.removeAll(unreadable.getOrDefault(file.digest(), Set.of()));
+      return readable;
     }
 
     /** A file that some node has, with the latest times of its copies. */
@@ -120,7 +131,8 @@ public record FilePeers(
 
   static List<FileCopy> copies(FileFolder folder, List<Digest> digests, boolean renew) {
     return digests.stream()
-        .flatMap(digest -> (renew ? folder.storeAgain(digest) : folder.find(digest)).stream())
+        .flatMap(digest -> folder.findAccessible(digest).stream())
+        .flatMap(own -> renew ? folder.storeAgain(own.file().digest()).stream() : Stream.of(own))
         .toList();
   }
 
@@ -192,7 +204,8 @@ public record FilePeers(
 
   /** The given files that no answering node has, sorted. */
   public List<Digest> withoutCopy(Collection<Digest> digests) {
-    List<Digest> sought = digests.stream().filter(digest -> folder.find(digest).isEmpty()).toList();
+    List<Digest> sought =
+        digests.stream().filter(digest -> folder.findAccessible(digest).isEmpty()).toList();
     Survey survey = survey(sought, false, ANSWER_LIMIT);
     return sought.stream().filter(digest -> !survey.copies().containsKey(digest)).sorted().toList();
   }

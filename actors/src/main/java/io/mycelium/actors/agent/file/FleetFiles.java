@@ -131,13 +131,15 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
     keepAll(InlineFiles.store(peers.folder(), contents, peers.folder()::newCopy));
   }
 
-  /** Starts the retention of files anew, and returns those that have too few copies or none. */
+  /**
+   * Starts the retention of files anew, and returns those with too few copies or no readable one.
+   */
   public List<StoredFile> lacking(List<StoredFile> files) {
     claims().addInputs(files);
     FilePeers.Survey survey = peers.survey(digests(files), true, FilePeers.ANSWER_LIMIT);
     FileNodes nodes = peers.nodes().get();
     return files.stream()
-        .filter(file -> survey.holders(file).isEmpty() || !nodes.suffice(survey.holders(file)))
+        .filter(file -> !survey.hasReadable(file) || !nodes.suffice(survey.holders(file)))
         .toList();
   }
 

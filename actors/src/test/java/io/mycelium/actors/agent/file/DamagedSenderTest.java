@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.file.FileFleet.Node;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +159,79 @@ final class DamagedSenderTest extends FileFleetFixture {
   }
 
   @Test
+  void onlyCopy_thatIsUnreadable_isAskedOfClients() throws IOException {
+    Node holder = fleet.start("holder");
+    StoredFile file = keep(holder, bytes(9));
+    assertThat(holder.files.lacking(List.of(file))).isEmpty();
+
+    var _ = makeUnreadable(holder, file);
+
+    assertThat(holder.files.lacking(List.of(file))).containsExactly(file);
+  }
+
+  @Test
+  void copyWithUnreadableAttributes_stopsNeitherAStartNorTheUpkeepOfOthers() throws IOException {
+    Node before = fleet.start("holder");
+    StoredFile sound = keep(before, bytes(9));
+    Path first = before.files.fetch(sound, Progress.NONE).resolveSibling("../00").normalize();
+    Path broken = Files.createDirectories(first).resolve("0".repeat(64));
+    Files.createSymbolicLink(broken, broken);
+    before.stop();
+
+    Node holder = fleet.start("holder");
+    Node other = fleet.start("other");
+    holder.keeper.scrub(Long.MAX_VALUE);
+    fleet.after(Duration.ofHours(1));
+
+    assertThat(holder.folder.unreadable()).extracting(Digest::hex).containsExactly("0".repeat(64));
+    assertThat(other.has(sound)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {9, 3 * MIB})
+  void neededCopyWithUnreadableAttributes_isReplaced_byAPeerOrAnUpload(int size)
+      throws IOException {
+    Node holder = fleet.start("holder");
+    Node other = fleet.start("other");
+    byte[] content = bytes(size);
+    StoredFile file = keep(holder, content);
+    fleet.needed = Optional.of(Set.of(file.digest()));
+    Path copy = breakAttributes(holder, file);
+
+    fleet.after(Duration.ofHours(1));
+    assertThat(copy).hasBinaryContent(content);
+
+    other.stop();
+    var _ = breakAttributes(holder, file);
+    assertThat(holder.files.lacking(List.of(file))).containsExactly(file);
+    var _ = keep(holder, content);
+    assertThat(copy).hasBinaryContent(content);
+    assertThat(holder.folder.unreadable()).isEmpty();
+  }
+
+  @Test
+  void handover_goesPastACopyWithUnreadableAttributes_andThenFails() throws IOException {
+    Node holder = fleet.start("holder");
+    StoredFile sound = keep(holder, bytes(9));
+    StoredFile broken = keep(holder, bytes(10));
+    var _ = breakAttributes(holder, broken);
+    Node other = fleet.start("other");
+    FileHandover handover = new FileHandover(holder.files.peers(), other.id::equals);
+
+    assertThatThrownBy(() -> handover.run(Set.of(broken.digest())))
+        .hasMessageContaining(broken.digest().hex());
+
+    assertThat(other.has(sound)).isTrue();
+  }
+
+  /** Replaces the copy by a link to itself, and returns its path. */
+  private static Path breakAttributes(Node node, StoredFile file) throws IOException {
+    Path copy = node.files.fetch(file, Progress.NONE);
+    Files.delete(copy);
+    return Files.createSymbolicLink(copy, copy);
+  }
+
+  @Test
   void copyThatIsReadableAgain_isASource_andCountsAfterTheNextPass() throws IOException {
     Node holder = fleet.start("holder");
     Node other = fleet.start("other");
@@ -175,9 +250,7 @@ final class DamagedSenderTest extends FileFleetFixture {
   void copyWithUnreadableAttributes_isListed_andLastCopiesAreNotGuessed() throws IOException {
     Node holder = fleet.start("holder");
     StoredFile file = keep(holder, bytes(9));
-    Path copy = holder.files.fetch(file, Progress.NONE);
-    Files.delete(copy);
-    Files.createSymbolicLink(copy, copy);
+    Path copy = breakAttributes(holder, file);
 
     assertThatThrownBy(holder.keeper::lastCopies).hasMessageContaining(file.digest().hex());
 

@@ -155,7 +155,7 @@ public final class FileRoutes {
 
   private Resource store(ApiRequest request) {
     StoredFile file = file(request);
-    boolean held = !files.peers().survey(file.digest()).holders(file).isEmpty();
+    boolean held = files.peers().survey(file.digest()).hasReadable(file);
     if (!held) {
       requireRoom(file.sizeBytes());
     }
