@@ -36,7 +36,7 @@ record WorkingFolder(ProgramSlot.Parts slot, ProgramFolders folders) {
   /** A clause on how the folder may have made a program fail; empty if nothing points to it. */
   static String hint(OperationSpec spec, String lastLine) {
     if (spec.sources() != null && MISSING.matcher(lastLine).find()) {
-      return ", perhaps because 'sources' in component.yaml lacks a file";
+      return ", perhaps because 'sources' in component.yaml lacks a file, or an input has another path";
     }
     return spec.scratch() && REFUSED.matcher(lastLine).find()
         ? ", perhaps because its inputs are links to read-only files (change a copy)"

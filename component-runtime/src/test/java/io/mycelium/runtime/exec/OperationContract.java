@@ -34,7 +34,8 @@ abstract class OperationContract {
     node.sources = List.of("run");
 
     assertThat(node.run("ls -A; stat -c %A .").text()).startsWith("run\ndr-x");
-    assertThat(node.run("cat plain").text()).contains("status 1", "'sources' in component.yaml");
+    assertThat(node.run("cat plain").text())
+        .contains("status 1", "'sources' in component.yaml", "an input has another path");
   }
 
   @Test

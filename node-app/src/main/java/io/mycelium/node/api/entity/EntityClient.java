@@ -5,6 +5,7 @@ import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.StoredOrigins;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.operator.Durations;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
@@ -152,7 +153,7 @@ public final class EntityClient {
         if (tries == maxTries || !(e.getCause() instanceof TimeoutException)) {
           throw new UnavailableException(
               "%s '%s' did not answer in %d attempts of %s each"
-                  .formatted(key.name(), id, tries, ANSWER_LIMIT),
+                  .formatted(key.name(), id, tries, Durations.text(ANSWER_LIMIT)),
               e);
         }
       }
