@@ -5,7 +5,7 @@ env: {PORT: 6379}
 operations:
   serve:
     description: Runs Redis with its data in the state folder
-    command: [sh, serve.sh]
+    command: [bash, serve.sh]
     health: {tcp: true}
   mycelium.backup:
     description: Copies the data for 'mycelium backup'

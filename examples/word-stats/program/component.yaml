@@ -4,7 +4,7 @@ env: {LC_ALL: C}
 operations:
   count:
     description: Counts each word of the input files
-    command: [sh, count.sh]
+    command: [bash, count.sh]
   top:
     description: Adds up the counts, and keeps the most frequent words
-    command: [sh, top.sh]
+    command: [bash, top.sh]

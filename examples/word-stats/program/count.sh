@@ -1,3 +1,4 @@
-# shellcheck shell=sh
-set -eu
-grep -ohE '[[:alpha:]]+' "$MYCELIUM_INPUTS"/* | tr '[:upper:]' '[:lower:]' | sort | uniq -c >"$MYCELIUM_OUTPUTS/counts.txt"
+# shellcheck shell=bash
+set -euo pipefail
+awk -F'[^A-Za-z]+' '{ for (i = 1; i <= NF; i++) if ($i != "") print tolower($i) }' "$MYCELIUM_INPUTS"/* |
+  sort | uniq -c >"$MYCELIUM_OUTPUTS/counts.txt"

@@ -164,6 +164,9 @@ public record ProgramFolder(
       if (inImage.isEmpty() && spec.sources() != null) {
         own.checkCommand(command, spec.sources(), notes::add);
       }
+      if (ShellPipes.hideFailures(command, tree)) {
+        notes.add("warning: " + field.located(ShellPipes.WARNING));
+      }
       operations.put(
           each.getKey(),
           new Program.Operation(command, health(field, command, env, folder, content), spec));

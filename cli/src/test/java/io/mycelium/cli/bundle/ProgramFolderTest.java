@@ -269,6 +269,32 @@ final class ProgramFolderTest {
     assertThat(notes(yaml)).hasSize(note == null ? 0 : 1).allMatch(line -> line.contains(note));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '~',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          [sh, -c, 'a x | gzip >b']                  ~                                ~ true
+          [bash, -ec, 'b="$(a | wc -l)"']            ~                                ~ true
+          [bash, -euo, pipefail, -c, 'a | b']        ~                                ~ false
+          [bash, -c, 'set -o pipefail; a | b']       ~                                ~ false
+          [sh, -c, 'a || b']                         ~                                ~ false
+          [jq, '.a | .b']                            ~                                ~ false
+          [sh, ./b.sh]                               ~ `# it's long\\na |\\n  b 'c'`   ~ true
+          [bash, b.sh]                               ~ set -euo pipefail; a | b       ~ false
+          [sh, b.sh]                                 ~ jq '.a | .b' # a | b           ~ false
+          [sh, b.sh]                                 ~ case $1 in a|b) c ;; esac      ~ false
+          """)
+  void pipe_thatHidesAFailure_getsAWarning(String command, String script, boolean warns)
+      throws IOException {
+    write("b.sh", String.valueOf(script).replace("\\n", "\n"));
+
+    assertThat(notes(PLAIN + "  b: {command: " + command + "}"))
+        .hasSize(warns ? 1 : 0)
+        .allMatch(line -> line.contains("operations.b") && line.contains("set -euo pipefail"));
+  }
+
   private List<String> notes(String yaml) throws IOException {
     try (ProgramFolder folder =
         ProgramFolder.read(write("component.yaml", yaml).resolveSibling(""), null)) {
