@@ -6,7 +6,7 @@
 
   <groupId>io.mycelium</groupId>
   <artifactId>mycelium</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Mycelium</name>
   <description>A fleet of small nodes that gain abilities on demand.</description>
@@ -52,7 +52,7 @@
     <scala.binary>2.13</scala.binary>
 
     <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
-    <program.version>0.4.0</program.version>
+    <program.version>0.5.0</program.version>
     <component-api.version>0.1.3</component-api.version>
     <!-- The API that a first-party component declares. One that uses a later addition overrides it. -->
     <component-api.range>^0.1.0</component-api.range>
@@ -206,7 +206,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>pipelines</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>pipelines</artifactId><version>0.3.0</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>

@@ -1,13 +1,13 @@
 # The image of one node. In a checkout:
 #   ./mycelium package
-#   docker build --file docker/Dockerfile --tag mycelium:0.4.0 .
+#   docker build --file docker/Dockerfile --tag mycelium:0.5.0 .
 
 # Any image with bash, coreutils, findutils, curl and a C library at least as new as that of the
 # JDK which made the archives. On Debian and Ubuntu, curl and bubblewrap are installed if
 # curl is missing.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
-ARG VERSION=0.4.0
+ARG VERSION=0.5.0
 # Further Debian packages, separated by spaces.
 ARG PACKAGES=""
 

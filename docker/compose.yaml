@@ -3,7 +3,7 @@
 name: mycelium
 
 x-node: &node
-  image: ${MYCELIUM_IMAGE:-mycelium:0.4.0}
+  image: ${MYCELIUM_IMAGE:-mycelium:0.5.0}
   restart: unless-stopped
   depends_on:
     cassandra:

@@ -6,12 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>pipelines</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <name>Mycelium :: pipelines</name>
   <description>Runs pipelines, and repeats only the work that has changed.</description>
 

@@ -126,9 +126,9 @@ final class BadInputTest {
   void data_ofANewerLayout_isRefused() throws IOException {
     FleetDirectory fleet = fleet("f", 1);
     Files.writeString(
-        fleet.root().resolve("fleet.json"), "{\"layout\":3,\"fleet\":\"x\",\"more\":1}");
+        fleet.root().resolve("fleet.json"), "{\"layout\":4,\"fleet\":\"x\",\"more\":1}");
     for (String[] up : List.of(new String[] {"up"}, new String[] {"up", "--detach"})) {
-      assertThat(assertRefused(fleet.root(), up)).contains("layout 3").contains("up to 2");
+      assertThat(assertRefused(fleet.root(), up)).contains("layout 4").contains("up to 3");
     }
   }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The version of the program. The component API and each component have their own. */
 public final class ProgramVersion {
   /** The version that this process runs. */
-  public static final Version CURRENT = Version.parse("0.4.0");
+  public static final Version CURRENT = Version.parse("0.5.0");
 
   private ProgramVersion() {}
 

@@ -44,7 +44,7 @@ public final class FleetDirectory {
    * files; a higher one only keeps older programs out.
    */
   private static final List<Version> LAYOUTS =
-      List.of(Version.parse("0.1.0"), Version.parse("0.4.0"));
+      List.of(Version.parse("0.1.0"), Version.parse("0.4.0"), Version.parse("0.5.0"));
 
   /**
    * The operator's settings for all nodes of a fleet: HOCON, with the keys of {@code
