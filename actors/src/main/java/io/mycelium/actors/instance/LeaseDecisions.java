@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -83,9 +82,8 @@ final class LeaseDecisions {
           "%s %s is %s".formatted(id.component(), version, release.withdrawal()), false);
     }
     // A replaced version drains after its first adoption, and the others must not need more slots.
-    Releases.Choice.Take take = new Releases.Choice.Take(release, "adopted", true);
     return warm(draft, request, release, Slot.Phase.DRAINING)
-        .orElseGet(() -> taken(draft, request, take, nowEpochMs));
+        .orElseGet(() -> taken(draft, request, release, nowEpochMs));
   }
 
   private LeaseVerdict chosen(PendingEvents draft, LeaseRequest request, long nowEpochMs) {
@@ -94,20 +92,26 @@ final class LeaseDecisions {
           new LeaseVerdict.Refuse(reason, retryable);
       case Releases.Choice.Take take ->
           switch (deferring.ofLease(draft.state(), request.range(), take)) {
-            case Deferring.Verdict.Go go -> taken(draft, request, take, nowEpochMs);
+            case Deferring.Verdict.Go go -> taken(draft, request, take.release(), nowEpochMs);
             case Deferring.Verdict.Ask question -> new LeaseVerdict.AskFirst(question);
-            case Deferring.Verdict.Wait put ->
-                older(draft, request, take, nowEpochMs)
-                    .orElseGet(() -> taken(draft, request, take, nowEpochMs));
+            case Deferring.Verdict.Wait(Deferral deferral) ->
+                taken(
+                    draft,
+                    request,
+                    releases.exactly(id.component(), deferral.from()).orElse(take.release()),
+                    nowEpochMs);
           };
     };
   }
 
+  /** INVARIANT: no other version stands in for this one, since its results might differ. */
   private LeaseVerdict taken(
-      PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
-    return warm(draft, request, take.release(), Slot.Phase.ACTIVE)
-        .or(() -> underWay(draft, request, take.release()))
-        .orElseGet(() -> cold(draft, request, take, nowEpochMs));
+      PendingEvents draft, LeaseRequest request, Release release, long nowEpochMs) {
+    return warm(draft, request, release, Slot.Phase.ACTIVE)
+        .or(() -> underWay(draft, request, release))
+        .or(() -> barred(draft.state(), release.version(), nowEpochMs))
+        .or(() -> full(draft.state()).map(refusal -> makeRoom(draft, refusal)))
+        .orElseGet(() -> load(draft, request, release));
   }
 
   /** The versions that can be loaded without fetching anything. */
@@ -207,49 +211,6 @@ final class LeaseDecisions {
         && !state.lacksProcess(version);
   }
 
-  /**
-   * Falls back to an older version while the chosen one is unavailable: the newest active one, or
-   * else the newest on disk.
-   */
-  private Optional<LeaseVerdict> older(
-      PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
-    if (take.only()) {
-      return Optional.empty();
-    }
-    Predicate<Version> willDo =
-        version ->
-            request.range().contains(version) && version.compareTo(take.release().version()) < 0;
-    return slots(draft.state(), Slot.Phase.ACTIVE, request)
-        .filter(slot -> willDo.test(slot.version()))
-        .max(BEST)
-        .map(slot -> grant(draft, slot, request.holder()))
-        .or(
-            () ->
-                onDisk(draft.state(), willDo, nowEpochMs)
-                    .flatMap(
-                        release ->
-                            underWay(draft, request, release)
-                                .or(() -> loaded(draft, request, release))));
-  }
-
-  private Optional<Release> onDisk(
-      ComponentState state, Predicate<Version> willDo, long nowEpochMs) {
-    return state.bundles().stream()
-        .filter(bundle -> bundle.phase() == Bundle.Phase.CACHED)
-        .filter(
-            bundle -> willDo.test(bundle.version()) && barred(state, bundle, nowEpochMs).isEmpty())
-        .flatMap(bundle -> releases.exactly(id.component(), bundle.version()).stream())
-        .filter(release -> !release.yanked() && release.foreign().isEmpty())
-        .max(Comparator.comparing(Release::version));
-  }
-
-  private Optional<LeaseVerdict> loaded(
-      PendingEvents draft, LeaseRequest request, Release release) {
-    return full(draft.state()).isPresent()
-        ? Optional.empty()
-        : Optional.of(load(draft, request, release));
-  }
-
   /** Grants a lease on a loaded slot; refuses when there are too many leases. */
   LeaseVerdict grant(PendingEvents draft, Slot slot, LeaseHolder holder) {
     ComponentState state = draft.state();
@@ -281,37 +242,19 @@ final class LeaseDecisions {
         .map(slot -> new LeaseVerdict.Await(slot.generation()));
   }
 
-  private LeaseVerdict cold(
-      PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
-    Release release = take.release();
-    Optional<LeaseVerdict> barred =
-        draft
-            .state()
-            .bundle(release.version())
-            .flatMap(known -> barred(draft.state(), known, nowEpochMs));
-    Optional<LeaseVerdict> full = full(draft.state());
-    // Programs may hold all slots for hours, and new tasks must not run an old version meanwhile.
-    if (barred.isEmpty()
-        && full.isPresent()
-        && releases.isProgram(id.component(), release.version())) {
-      draft
-          .state()
-          .liveSlots()
-          .forEach(
-              slot ->
-                  LoadDecisions.unloadIdle(
-                      draft, slot.generation(), "another version needs its slot"));
-      return draft.state().hasAllSlotsLeased()
-          ? LeaseVerdict.Refuse.atVersionLimit(id)
-          : full.get();
+  /** Unloads the idle slots, so that the request succeeds when it is repeated. */
+  private LeaseVerdict makeRoom(PendingEvents draft, LeaseVerdict refusal) {
+    for (Slot slot : draft.state().liveSlots()) {
+      LoadDecisions.unloadIdle(draft, slot.generation(), "another version needs its slot");
     }
-    return barred
-        .or(() -> full)
-        .map(refusal -> older(draft, request, take, nowEpochMs).orElse(refusal))
-        .orElseGet(() -> load(draft, request, release));
+    return draft.state().hasAllSlotsLeased() ? LeaseVerdict.Refuse.atVersionLimit(id) : refusal;
   }
 
-  private Optional<LeaseVerdict> barred(ComponentState state, Bundle bundle, long nowEpochMs) {
+  private Optional<LeaseVerdict> barred(ComponentState state, Version version, long nowEpochMs) {
+    Bundle bundle = state.bundle(version).orElse(null);
+    if (bundle == null) {
+      return Optional.empty();
+    }
     if (bundle.phase() == Bundle.Phase.QUARANTINED) {
       return refuseLoad(
           false,
@@ -381,7 +324,7 @@ final class LeaseDecisions {
                     slot.phase() == Slot.Phase.LOADING && slot.version().equals(release.version()));
     if (!isUnderWay
         && full(state).isEmpty()
-        && state.bundle(release.version()).flatMap(is -> barred(state, is, nowEpochMs)).isEmpty()) {
+        && barred(state, release.version(), nowEpochMs).isEmpty()) {
       var _ = order(draft, release);
     }
   }

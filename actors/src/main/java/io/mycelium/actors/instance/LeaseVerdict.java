@@ -33,7 +33,7 @@ sealed interface LeaseVerdict {
       return new Refuse(reason, false, LeaseReply.Kind.NODE_ENDED);
     }
 
-    /** A refusal because running tasks hold all slots of a program. */
+    /** A refusal because running tasks hold all slots of a component. */
     static Refuse atVersionLimit(InstanceId id) {
       String reason =
           "node %s runs its limit of %d versions of %s; wait until the tasks of one version have ended, or cancel them"

@@ -83,7 +83,7 @@ public interface Releases {
      * The chosen release.
      *
      * @param because the human-readable reason
-     * @param only whether no older release may be used while this one is unavailable
+     * @param only whether a pin allows no other release, so that the one in use can't defer it
      */
     record Take(Release release, String because, boolean only) implements Choice {}
 

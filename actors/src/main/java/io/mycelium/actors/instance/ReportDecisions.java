@@ -76,7 +76,7 @@ final class ReportDecisions {
       case AgentReport.DeferAnswered answer -> deferring.answered(draft, answer);
       case AgentReport.LoadFailed failed -> {
         LoadDecisions.failed(draft, failed, retryAt(draft, failed));
-        // A load that lacks memory is retried on another node, not with another version.
+        // A load that lacks memory is retried on another node.
         if (failed.stage() != AgentReport.Stage.MEMORY) {
           return instead(
               draft,
@@ -166,7 +166,7 @@ final class ReportDecisions {
     };
   }
 
-  /** Gives the requests that waited for a failed load another version, if one fits. */
+  /** Refuses the requests that waited for a failed load, unless they would get another slot now. */
   private Consumer<ComponentState> instead(
       PendingEvents draft, long generation, LeaseVerdict.Refuse failure) {
     List<Answer> answers = decideAgain(draft, generation);

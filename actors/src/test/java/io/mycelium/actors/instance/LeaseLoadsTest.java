@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The slot that a request for a lease loads, waits for or falls back to. */
+/** The slot that a request for a lease loads or waits for. */
 final class LeaseLoadsTest {
   private static final long RETRY_AT_MS = 1_000;
 
@@ -68,36 +68,13 @@ final class LeaseLoadsTest {
   }
 
   @Test
-  void request_whileTheNewestVersionIsUnusable_getsAnOlderActiveOne() {
+  void request_whileTheNewestVersionIsUnusable_getsAnOlderOneOnlyByItsRangeOrAPin() {
     instance.activate(ONE).quarantine(TWO);
-
-    assertThat(granted(instance.acquire("a")).version()).isEqualTo(ONE);
-  }
-
-  @Test
-  void request_whileTheNewestVersionIsUnusable_loadsTheNewestUsableOneOnDisk_once() {
-    Version yanked = Version.parse("1.1.0");
-    Version downloading = Version.parse("1.2.0");
-    instance.cache(Version.parse("0.9.0")).cache(ONE).cache(yanked).publish(downloading);
-    instance.releases.yank(yanked);
-    instance.draft.add(new DiscoveryStarted(downloading, rootOf(downloading), 1));
-    instance.cache(Version.parse("1.3.0")).acquire("a");
-    failLoad(Version.parse("1.3.0"), true);
-    instance.quarantine(TWO);
-
-    assertThat(instance.acquire("a")).isEqualTo(new Await(2));
-    assertThat(instance.acquire("b")).isEqualTo(new Await(2));
-    assertThat(instance.loading()).containsExactly(ONE);
-  }
-
-  @Test
-  void request_whoseRangeOrPinExcludesOlderVersions_doesNotFallBack() {
-    instance.activate(ONE).quarantine(TWO);
-    assertThat(instance.acquire("a", VersionRange.exactly(TWO)))
-        .isInstanceOf(LeaseVerdict.Refuse.class);
-
-    instance.releases.pin(TWO);
     assertThat(instance.acquire("a")).isInstanceOf(LeaseVerdict.Refuse.class);
+    assertThat(granted(instance.acquire("b", VersionRange.exactly(ONE))).version()).isEqualTo(ONE);
+
+    instance.releases.pin(ONE);
+    assertThat(granted(instance.acquire("a")).version()).isEqualTo(ONE);
   }
 
   @Test
@@ -107,7 +84,9 @@ final class LeaseLoadsTest {
     }
     instance.cache(Version.parse("1.5.0")).publish(Version.parse("1.6.0"));
 
-    assertThat(refused(instance.acquire("a", VersionRange.parse("^1.0.0"))).retryable()).isTrue();
+    assertThat(instance.acquire("a"))
+        .isInstanceOfSatisfying(
+            LeaseVerdict.Refuse.class, refusal -> assertThat(refusal.retryable()).isTrue());
     prepare(Version.parse("1.6.0"));
     assertThat(instance.loading()).isEmpty();
   }

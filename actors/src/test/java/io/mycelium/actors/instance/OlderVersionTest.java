@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The newest release can't be had, and older ones lie on the disk: tasks get one of these. */
+/** The newest release can't be had, and older ones lie on the disk: no task gets one of these. */
 class OlderVersionTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
 
@@ -30,36 +30,34 @@ class OlderVersionTest {
   }
 
   @Test
-  void newest_thatCannotBeFetched_givesWayToTheNewestOnDisk_alsoForWhoWaited() {
+  void newest_thatCannotBeFetched_isRefused_alsoForWhoComesLater() {
     instance.fails(AgentReport.Stage.FETCH, "no source has it");
-    instance.acquire("late", 1);
+    assertThat(instance.state().liveSlots()).isEmpty();
+    assertThat(instance.refused().reason()).isEqualTo("no source has it");
 
-    assertThat(instance.last().version()).isEqualTo(Version.parse("1.1.0"));
-    instance.loaded();
-    assertThat(instance.granted().generation())
-        .isEqualTo(instance.granted().generation())
-        .isEqualTo(instance.last().generation());
+    instance.acquire("late", 1);
+    assertThat(instance.refused().kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
+    assertThat(instance.state().liveSlots()).isEmpty();
   }
 
   @Test
   void newest_thatDoesNotStart_isTriedAgainLater() {
     instance.fails(AgentReport.Stage.LOAD, "its start throws");
-    instance.loaded();
-    assertThat(instance.granted().version()).isEqualTo(Version.parse("1.1.0"));
 
     instance.sweepAfter(LiveInstance.RETRY_MAX);
     instance.acquire("late", 1);
-    assertThat(instance.last().version()).isEqualTo(Version.parse("1.2.0"));
+    assertThat(instance.state().liveSlots())
+        .extracting(Slot::version)
+        .containsExactly(Version.parse("1.2.0"));
   }
 
   @Test
-  void older_thatFailsOrIsYanked_givesWayToo() {
-    instance.releases.yank(Version.parse("1.1.0"));
+  void newest_onceItIsYanked_givesWay() {
     instance.fails(AgentReport.Stage.LOAD, "its start throws");
-    assertThat(instance.last().version()).isEqualTo(Version.parse("1.0.0"));
+    instance.releases.yank(Version.parse("1.2.0"));
+    instance.acquire("late", 1);
 
-    instance.fails(AgentReport.Stage.LOAD, "it throws, too");
-    assertThat(instance.refused().reason()).isEqualTo("it throws, too");
+    assertThat(instance.last().version()).isEqualTo(Version.parse("1.1.0"));
   }
 
   @Test

@@ -421,11 +421,14 @@ class ReplacingTest {
   }
 
   @Test
-  void newTask_whileTheChosenReleaseFails_getsTheOldOneThatWorks() {
+  void newTask_whileTheChosenReleaseFails_waitsAndLeavesTheOldOneToItsHolder() {
     x.releases.publish(x.id.component(), TWO);
     x.acquire("new", "*");
     x.tell(new AgentReport.LoadFailed(2, AgentReport.Stage.FETCH, "no source has it", true));
-    assertThat(granted().version()).isEqualTo(ONE);
+    x.acquire("new", "*");
+
+    assertThat(x.state().leasesOf(1)).hasSize(1);
+    assertThat(x.phase(1)).isEqualTo(Slot.Phase.ACTIVE);
   }
 
   @Test
