@@ -1,6 +1,7 @@
 package io.mycelium.distribution;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /** A point on the monotonic clock. */
 public record Deadline(long nanos) {
@@ -21,6 +22,17 @@ public record Deadline(long nanos) {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Polls a condition that has no event; false if the point passes first, or at an interrupt. */
+  public boolean await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      if (isOver() || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      pauseUnlessInterrupted(Duration.ofMillis(20));
+    }
+    return true;
   }
 
   /** Whether the point has passed. */

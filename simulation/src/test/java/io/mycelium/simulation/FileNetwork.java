@@ -114,7 +114,8 @@ final class FileNetwork implements RelayedLogs.Relay {
   }
 
   @Override
-  public Optional<RelayEndpoint.Answer> call(NodeId to, RelayEndpoint.Request request) {
+  public Optional<RelayEndpoint.Answer> call(
+      NodeId to, RelayEndpoint.Request request, Duration limit) {
     return cutOff.contains(to) ? Optional.empty() : find(to).map(node -> node.local.serve(request));
   }
 }

@@ -2,19 +2,27 @@ package io.mycelium.actors.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.api.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 class RelayEndpointTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
+  private static final NodeId NODE = new NodeId("ab".repeat(32));
+  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final RelayEndpoint.Request REQUEST =
       new RelayEndpoint.Request(
           "GET /v1/cache", Map.of("a", "b"), Map.of("c", "d"), "ada", "ADMIN");
@@ -24,24 +32,47 @@ class RelayEndpointTest {
     ACTORS.shutdownTestKit();
   }
 
-  @Test
-  void call_reachesOnlyTheWantedEndpoint() {
-    List<ActorRef<RelayEndpoint.Call>> endpoints =
-        Stream.of(200, 404)
-            .map(
-                status ->
-                    RelayEndpoint.create(
-                        is -> new RelayEndpoint.Answer(status, is.principal()), Runnable::run))
-            .map(ACTORS::spawn)
-            .toList();
-    TestProbe<RelayEndpoint.Answer> probe = ACTORS.createTestProbe();
-    // An endpoint that answers has registered.
-    endpoints.forEach(each -> each.tell(new RelayEndpoint.Call(REQUEST, probe.getRef())));
-    probe.receiveSeveralMessages(2);
+  private static ActorRef<RelayEndpoint.Call> endpoint(int status) {
+    return ACTORS.spawn(
+        RelayEndpoint.create(
+            request -> new RelayEndpoint.Answer(status, request.principal()), Runnable::run));
+  }
 
-    assertThat(RelayEndpoint.call(ACTORS.system(), endpoints.getLast()::equals, REQUEST))
-        .contains(new RelayEndpoint.Answer(404, "ada"));
-    assertThat(RelayEndpoint.call(ACTORS.system(), _ -> false, REQUEST)).isEmpty();
+  private static CompletionStage<RelayEndpoint.Answer> call(PeerEndpoints peers) {
+    return peers.ask(
+        RelayEndpoint.KEY, NODE, replyTo -> new RelayEndpoint.Call(REQUEST, replyTo), LIMIT);
+  }
+
+  @Test
+  void call_toAnArrivingNode_waitsForItsOwnEndpoint() {
+    Map<ActorRef<?>, NodeId> homes = new ConcurrentHashMap<>();
+    AtomicInteger misses = new AtomicInteger();
+    var _ = endpoint(404);
+    PeerEndpoints peers =
+        new PeerEndpoints(
+            ACTORS.system(),
+            actor -> Optional.ofNullable(homes.get(actor)),
+            _ -> {
+              if (misses.incrementAndGet() == 3) {
+                homes.put(endpoint(200), NODE);
+              }
+              return true;
+            });
+
+    assertThat(call(peers)).succeedsWithin(LIMIT).isEqualTo(new RelayEndpoint.Answer(200, "ada"));
+  }
+
+  @Test
+  void call_toANodeThatDoesNotArrive_fails() {
+    AtomicInteger misses = new AtomicInteger();
+    PeerEndpoints peers =
+        new PeerEndpoints(
+            ACTORS.system(), _ -> Optional.empty(), _ -> misses.incrementAndGet() < 3);
+
+    assertThat(call(peers))
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .withCauseInstanceOf(NoSuchElementException.class);
   }
 
   @Test

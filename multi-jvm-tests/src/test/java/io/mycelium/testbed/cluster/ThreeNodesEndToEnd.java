@@ -3,6 +3,7 @@ package io.mycelium.testbed.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.Digest;
 import io.mycelium.testbed.EventLog;
 import io.mycelium.testbed.Fleet;
 import io.mycelium.testbed.FleetExtension;
@@ -14,10 +15,15 @@ import io.mycelium.testbed.TaskOrder;
 import io.mycelium.testbed.Tasks;
 import io.mycelium.testbed.Waiting;
 import io.mycelium.testbed.support.Bundled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -127,6 +133,68 @@ final class ThreeNodesEndToEnd {
     assertThat(fleet.verbs().done("describe", "release", "network-services@" + NEWER))
         .contains("revoked", "it tells others what it sees");
     running.forEach(tasks::cancel);
+  }
+
+  @Test
+  void returnedNode_onceAnyMemberListsItAsUp_answersThroughAllOthers() throws IOException {
+    for (FleetNode victim : fleet.nodes()) {
+      String task = tasks.submit(watch(ENDLESS).on(victim));
+      long attempt = tasks.awaitProgress(task).path("attempt").asLong();
+      String file = storeOn(victim);
+      List<FleetNode> others = fleet.others(victim);
+      BooleanSupplier isListed =
+          () -> others.stream().anyMatch(viewer -> fleet.up(viewer).contains(victim.id()));
+      victim.hold().kill();
+      Waiting.awaitTrue("the loss", Waiting.LIMIT, () -> !isListed.getAsBoolean());
+      for (FleetNode other : others) {
+        deleteCopy(other, file);
+      }
+      victim.release();
+      Waiting.awaitTrue("the return", Waiting.LIMIT, isListed);
+
+      assertThat(others.getFirst().api().text("/v1/files/%s/content".formatted(file)))
+          .isEqualTo(victim.id());
+      for (FleetNode asked : others) {
+        NodeApi.Reply log = asked.api().get("/v1/tasks/%s/log?attempt=%d".formatted(task, attempt));
+        assertThat(log.body().toString()).doesNotContain("did not answer");
+        assertThat(
+                List.of(
+                    log,
+                    asked.api().get("/v1/nodes/%s/last-copies".formatted(victim.id())),
+                    asked.api().get("/v1/memory?target=" + victim.id())))
+            .allMatch(NodeApi.Reply::isDone);
+      }
+      tasks.cancel(task);
+      fleet.heal();
+    }
+  }
+
+  /** Uploads the node's id to it as a file, and returns the digest. */
+  private String storeOn(FleetNode node) throws IOException {
+    Path file = Files.writeString(fleet.work().resolve("id.txt"), node.id());
+    fleet
+        .verbs()
+        .done(
+            "task",
+            "submit",
+            "--node",
+            node.name(),
+            "--component",
+            "network-services",
+            "--operation",
+            "config.get",
+            "--file",
+            file.toString(),
+            "--wait");
+    return Digest.of(Files.readAllBytes(file)).hex();
+  }
+
+  private static void deleteCopy(FleetNode node, String digest) throws IOException {
+    try (Stream<Path> files = Files.walk(node.directory().resolve("files"))) {
+      for (Path file : files.filter(each -> each.toString().contains(digest)).toList()) {
+        Files.delete(file);
+      }
+    }
   }
 
   @Test

@@ -176,7 +176,7 @@ public final class BootstrapAgent implements RunningNode {
         new NodeContext.Fleet(
             Entities.of(system),
             cluster,
-            new PeerEndpoints(system, cluster::home),
+            new PeerEndpoints(system, cluster::home, cluster::isArriving),
             machine.map(own -> own.roster().workers()).orElseGet(WorkerBoard::new),
             NodeNameFiles.cached(self.directory(), self.name(), InstantSource.system())));
   }

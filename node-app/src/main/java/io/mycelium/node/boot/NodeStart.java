@@ -68,6 +68,8 @@ final class NodeStart {
 
   /** Registers the process with the supervisor, and blocks until it acknowledges. */
   FleetReply.Joined join(NodeReply.Started started) {
+    // Once one member lists the node as up, requests to it must work through all others.
+    var _ = Deadline.after(ANSWER_LIMIT).await(context.cluster()::isSeenByAll);
     long memberUid = Cluster.get(context.system()).selfMember().uniqueAddress().longUid();
     FleetReply reply =
         answered(

@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ApiToken;
@@ -41,6 +42,8 @@ import java.util.function.Supplier;
 
 /** Wires the tokens, uploads and relay for clients without a fleet directory. */
 final class RemoteWiring {
+  private static final Duration START_WAIT = Duration.ofSeconds(15);
+
   /** Also the longest time for which another machine accepts a revoked token. */
   private static final Duration TOKENS_EVERY = Duration.ofSeconds(2);
 
@@ -133,10 +136,17 @@ final class RemoteWiring {
       List<Route> routes,
       Map<String, Function<RelayEndpoint.Request, RelayEndpoint.Answer>> internal) {
     RelayRoutes relay = new RelayRoutes(routes);
+    Function<RelayEndpoint.Request, RelayEndpoint.Answer> onceStarted =
+        request -> {
+          // The fleet lists this node as up shortly before it is ready.
+          var _ =
+              Deadline.after(START_WAIT).await(() -> started.get().ready() || context.isStopping());
+          return relay.serve(request);
+        };
     context.spawn(
         "api-relay",
         RelayEndpoint.create(
-            request -> internal.getOrDefault(request.route(), relay::serve).apply(request),
+            request -> internal.getOrDefault(request.route(), onceStarted).apply(request),
             context.blocking()));
     context.repeat(Duration.ZERO, TOKENS_EVERY, () -> Thread.startVirtualThread(tokens::refresh));
     return RemoteRoutes.before(api, relay.through(this::call));

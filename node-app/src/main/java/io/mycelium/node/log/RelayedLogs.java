@@ -21,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +47,8 @@ public record RelayedLogs(LogFolder folder, FileStore files, Relay relay, Instan
           }
 
           @Override
-          public Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
+          public Optional<RelayEndpoint.Answer> call(
+              NodeId node, RelayEndpoint.Request request, Duration limit) {
             return Optional.empty();
           }
         };
@@ -57,8 +56,16 @@ public record RelayedLogs(LogFolder folder, FileStore files, Relay relay, Instan
     /** The nodes that can be asked. */
     Set<NodeId> reachable();
 
-    /** A node's answer; empty if none came. Blocks. */
-    Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request);
+    /**
+     * A node's answer; empty if none came within the limit. A member that has only just started is
+     * awaited first. Blocks.
+     */
+    Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request, Duration limit);
+
+    /** The same with enough time for any request. */
+    default Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
+      return call(node, request, Duration.ofSeconds(25));
+    }
   }
 
   @Override
@@ -73,10 +80,8 @@ public record RelayedLogs(LogFolder folder, FileStore files, Relay relay, Instan
             Map.of("size", Long.toString(sizeBytes), "filter", Json.write(filter)),
             "",
             Role.VIEWER.name());
-    return CompletableFuture.supplyAsync(
-            () -> relay.call(node, request), Thread::startVirtualThread)
-        .completeOnTimeout(Optional.empty(), ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .join()
+    return relay
+        .call(node, request, ANSWER_LIMIT)
         .<Answer>map(
             answer ->
                 switch (answer.status()) {

@@ -376,7 +376,8 @@ final class FileEraserTest {
           }
 
           @Override
-          public Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
+          public Optional<RelayEndpoint.Answer> call(
+              NodeId node, RelayEndpoint.Request request, Duration limit) {
             return Optional.of(other.apply(request));
           }
         };

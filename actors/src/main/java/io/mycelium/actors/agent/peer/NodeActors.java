@@ -22,4 +22,9 @@ public interface NodeActors {
 
   /** The actor of a node; empty if it has none now. */
   <C> CompletionStage<Optional<Found<C>>> find(ServiceKey<C> key, NodeId node);
+
+  /** The same, but waits for the actor of a node that has only just started. */
+  default <C> CompletionStage<Optional<Found<C>>> await(ServiceKey<C> key, NodeId node) {
+    return find(key, node);
+  }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
@@ -24,9 +25,13 @@ public final class PeerEndpoints {
    * The endpoints that a member finds in its cluster.
    *
    * @param home the node that an actor is on, as the cluster knows it
+   * @param isArriving whether a node has only just started, so that its endpoints are worth a wait
    */
-  public PeerEndpoints(ActorSystem<?> system, Function<ActorRef<?>, Optional<NodeId>> home) {
-    this(new RegisteredActors(system, home));
+  public PeerEndpoints(
+      ActorSystem<?> system,
+      Function<ActorRef<?>, Optional<NodeId>> home,
+      Predicate<NodeId> isArriving) {
+    this(new RegisteredActors(system, home, isArriving));
   }
 
   /** The endpoints that are found in another way. */
@@ -54,10 +59,13 @@ public final class PeerEndpoints {
     return actors.find(PeerEndpoint.keyOf(node), node);
   }
 
-  /** Asks the actor that a node has under this key; fails without one, or without an answer. */
+  /**
+   * Asks the actor that a node has under this key; fails without one, or without an answer. The
+   * limit does not include the wait for a node that has only just started.
+   */
   public <C, R> CompletionStage<R> ask(
       ServiceKey<C> key, NodeId node, Function<ActorRef<R>, C> question, Duration limit) {
-    return actors.find(key, node).thenCompose(found -> found.orElseThrow().ask(question, limit));
+    return actors.await(key, node).thenCompose(found -> found.orElseThrow().ask(question, limit));
   }
 
   /** A node's holding of a bundle; empty if it has no endpoint, or answers as another node. */

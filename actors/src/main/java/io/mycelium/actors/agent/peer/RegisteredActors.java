@@ -4,8 +4,12 @@ import io.mycelium.api.NodeId;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -18,10 +22,15 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  * of another, so only one that is on the node counts.
  *
  * @param home the node that an actor is on, as the cluster knows it
+ * @param isArriving whether a node's registrations may still be on their way to this one
  */
-record RegisteredActors(ActorSystem<?> system, Function<ActorRef<?>, Optional<NodeId>> home)
+record RegisteredActors(
+    ActorSystem<?> system,
+    Function<ActorRef<?>, Optional<NodeId>> home,
+    Predicate<NodeId> isArriving)
     implements NodeActors {
   private static final Duration FIND_LIMIT = Duration.ofSeconds(1);
+  private static final Executor SOON = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
   private record Registered<C>(ActorRef<C> actor, Scheduler scheduler) implements Found<C> {
     @Override
@@ -54,5 +63,16 @@ record RegisteredActors(ActorSystem<?> system, Function<ActorRef<?>, Optional<No
                 .filter(actor -> home.apply(actor).filter(node::equals).isPresent())
                 .findFirst()
                 .map(actor -> new Registered<>(actor, system.scheduler())));
+  }
+
+  @Override
+  public <C> CompletionStage<Optional<Found<C>>> await(ServiceKey<C> key, NodeId node) {
+    return find(key, node)
+        .thenCompose(
+            found ->
+                found.isEmpty() && isArriving.test(node)
+                    ? CompletableFuture.completedStage(node)
+                        .thenComposeAsync(again -> await(key, again), SOON)
+                    : CompletableFuture.completedStage(found));
   }
 }

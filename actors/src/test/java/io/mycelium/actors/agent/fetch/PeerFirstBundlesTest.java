@@ -100,7 +100,7 @@ class PeerFirstBundlesTest {
   private Self secondNode;
 
   private final PeerEndpoints doors =
-      new PeerEndpoints(KIT.system(), door -> Optional.of(firstNode.id()));
+      new PeerEndpoints(KIT.system(), door -> Optional.of(firstNode.id()), _ -> false);
 
   private Wanted wanted = new Wanted(new ComponentId("x"), Version.parse("1.0.0"), root(0), 1);
 

@@ -68,7 +68,7 @@ class PeerSearchTest {
   private final Map<ActorRef<?>, NodeId> homes = new ConcurrentHashMap<>();
 
   private final PeerEndpoints doors =
-      new PeerEndpoints(actors.system(), door -> Optional.ofNullable(homes.get(door)));
+      new PeerEndpoints(actors.system(), door -> Optional.ofNullable(homes.get(door)), _ -> false);
 
   @TempDir private Path folder;
 
