@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class OldestVersionTest {
-  private static final Version NEW = Version.parse("0.4.0");
+  private static final Version NEW = Version.parse("0.5.0");
 
   @TempDir private Path temp;
   private final MemoryRecords store = new MemoryRecords();
@@ -44,21 +44,21 @@ final class OldestVersionTest {
   void olderProgram_isRefusedByEachMember_onlyOnceANewFeatureIsUsed() {
     OldestVersion first = machine("first");
     OldestVersion second = machine("second");
-    first.raise(Version.parse("0.3.0"));
+    first.raise(Version.parse("0.4.0"));
     second.follow();
-    assertThat(List.of(first, second)).allMatch(member -> admits(member, "0.3.0"));
-    assertThat(temp.resolve("first/fleet.json")).content().contains("\"layout\":1");
+    assertThat(List.of(first, second)).allMatch(member -> admits(member, "0.4.0"));
+    assertThat(temp.resolve("first/fleet.json")).content().contains("\"layout\":2");
 
     first.raise(NEW);
-    first.raise(Version.parse("0.3.0"));
+    first.raise(Version.parse("0.4.0"));
     second.follow();
 
     assertThat(List.of(first, second))
-        .noneMatch(member -> admits(member, "0.3.9"))
-        .allMatch(member -> admits(member, "0.4.0-rc1"));
-    assertThat(temp.resolve("second/fleet.json")).content().contains("\"layout\":2");
-    assertThatThrownBy(() -> JoinRules.requireSupported("0.3.0", NEW))
-        .hasMessageContainingAll("runs version 0.3.0", "features of 0.4.0", "install");
+        .noneMatch(member -> admits(member, "0.4.9"))
+        .allMatch(member -> admits(member, "0.5.0-rc1"));
+    assertThat(temp.resolve("second/fleet.json")).content().contains("\"layout\":3");
+    assertThatThrownBy(() -> JoinRules.requireSupported("0.4.0", NEW))
+        .hasMessageContainingAll("runs version 0.4.0", "features of 0.5.0", "install");
   }
 
   @Test
