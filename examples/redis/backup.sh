@@ -1,5 +1,4 @@
 # shellcheck shell=sh
-set -eu
 REDISCLI_AUTH="$(cat "$MYCELIUM_SECRETS/password")"
 export REDISCLI_AUTH
 mkdir -p "$MYCELIUM_STATE/mycelium-backup/db"

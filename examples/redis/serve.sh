@@ -1,5 +1,4 @@
 # shellcheck shell=bash
-set -euo pipefail
 cd "$MYCELIUM_STATE"
 
 # After 'mycelium restore', the backup's copy takes the place of the data.

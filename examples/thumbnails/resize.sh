@@ -1,5 +1,4 @@
 # shellcheck shell=sh
-set -eu
 for picture in "$MYCELIUM_INPUTS"/*; do
   name="${picture##*/}"
   # With redirections, ImageMagick does not read '[1]' or '%d' in a file's name as an instruction.

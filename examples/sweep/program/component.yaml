@@ -8,7 +8,7 @@ operations:
     workdir: scratch
     outputs: [error.txt]
   rank:
-    command: [bash, -euo, pipefail, -c, 'grep -H . */error.txt | sed "s|/error.txt:| |" | sort -k2 -n >ranking.txt']
+    command: [bash, -c, 'grep -H . */error.txt | sed "s|/error.txt:| |" | sort -k2 -n >ranking.txt']
     sources: []
     workdir: scratch
     outputs: [ranking.txt]

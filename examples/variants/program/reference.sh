@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
 # Writes the indexes of the genome beside it.
-set -euo pipefail
 bwa index data/genome.fa
 samtools faidx data/genome.fa

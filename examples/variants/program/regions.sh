@@ -1,4 +1,3 @@
 #!/usr/bin/env bash
 # Writes a file for each chromosome that has reads, and so scatters the next step.
-set -euo pipefail
 samtools idxstats reads.bam | awk '$3 > 0 { print $1 >($1 ".region") }'

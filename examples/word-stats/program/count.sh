@@ -1,4 +1,3 @@
 # shellcheck shell=bash
-set -euo pipefail
 awk -F'[^A-Za-z]+' '{ for (i = 1; i <= NF; i++) if ($i != "") print tolower($i) }' "$MYCELIUM_INPUTS"/* |
   sort | uniq -c >"$MYCELIUM_OUTPUTS/counts.txt"

@@ -31,9 +31,9 @@ final class JourneyEndToEnd {
       component: books
       memory: 32 MiB
       operations:
-        count: {command: [sh, -c, 'echo counting >&2; cat "$MYCELIUM_INPUTS"/* | wc -w']}
-        sum: {command: [sh, -c, 'echo $(($(cat "$MYCELIUM_INPUTS"/*/stdout | paste -sd+)))']}
-        tick: {command: [sh, -c, 'i=0; until [ -e "$MYCELIUM_STATE/stop" ]; do echo $((i += 1)) | tee -a "$MYCELIUM_STATE/ticks"; sleep 0.2; done']}
+        count: {command: [bash, -c, 'echo counting >&2; cat "$MYCELIUM_INPUTS"/* | wc -w']}
+        sum: {command: [bash, -c, 'echo $(($(cat "$MYCELIUM_INPUTS"/*/stdout | paste -sd+)))']}
+        tick: {command: [bash, -c, 'i=0; until [ -e "$MYCELIUM_STATE/stop" ]; do echo $((i += 1)) | tee -a "$MYCELIUM_STATE/ticks"; sleep 0.2; done']}
         copy: {command: [sh, -c, 'tr a-z A-Z <"$MYCELIUM_INPUTS/note" >"$MYCELIUM_OUTPUTS/note"']}
       """;
 

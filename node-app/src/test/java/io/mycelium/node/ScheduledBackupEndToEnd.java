@@ -61,7 +61,7 @@ final class ScheduledBackupEndToEnd {
         component: upper
         operations:
           main:
-            command: [sh, -c, 'tr a-z A-Z <"$MYCELIUM_INPUTS/book.txt" | tee "$MYCELIUM_OUTPUTS/upper.txt" >&2']
+            command: [bash, -c, 'tr a-z A-Z <"$MYCELIUM_INPUTS/book.txt" | tee "$MYCELIUM_OUTPUTS/upper.txt" >&2']
         """);
     String book = Files.writeString(temp.resolve("book.txt"), "words").toString();
     fleet.done("publish", component.toString());

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -30,6 +29,12 @@ record OperationFields(YamlField operation, ProgramTree tree) {
   /** Reads all files of its sources. */
   OperationSpec spec() throws IOException {
     Map<String, YamlField> fields = operation.fields();
+    if (isScratch(operation) && !fields.containsKey("outputs")) {
+      throw operation
+          .required("workdir")
+          .refusal(
+              "the files in a scratch folder are deleted with the attempt: name those to keep, like \"outputs: ['*.bam']\", or write 'outputs: []' to keep none of them");
+    }
     OperationSpec.Sources sources =
         fields.containsKey("sources") ? sources(operation.required("sources")) : null;
     long memoryBytes =
@@ -96,17 +101,17 @@ record OperationFields(YamlField operation, ProgramTree tree) {
     return Stream.concat(tree.files().keySet().stream(), tree.links().keySet().stream());
   }
 
-  /** Refuses a command whose program is a file that its sources lack, and warns of other words. */
-  void checkCommand(List<String> command, OperationSpec.Sources sources, Consumer<String> notes) {
-    YamlField field = operation.required("sources");
-    Optional<String> program = hidden(command.getFirst(), sources);
-    if (program.isPresent()) {
-      throw field.refusal("the command starts '%s': add it here".formatted(program.get()));
+  /** Refuses a command that names a file which its sources lack, since a tool may do without it. */
+  void checkCommand(List<String> command, OperationSpec.Sources sources) {
+    Optional<String> file =
+        command.stream().flatMap(word -> hidden(word, sources).stream()).findFirst();
+    if (file.isPresent()) {
+      throw operation
+          .required("sources")
+          .refusal(
+              "the command names '%s', which it can't see: add it here, or list it in %s if the command means another file"
+                  .formatted(file.get(), IgnoreRules.FILE));
     }
-    command.stream()
-        .flatMap(word -> hidden(word, sources).stream())
-        .map("the command names '%s', which it can't see: add it here."::formatted)
-        .forEach(text -> notes.accept("warning: " + field.located(text)));
   }
 
   private Optional<String> hidden(String word, OperationSpec.Sources sources) {

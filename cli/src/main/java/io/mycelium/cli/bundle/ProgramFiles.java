@@ -5,6 +5,7 @@ import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.distribution.bundle.ProgramVariables;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.RefusedException;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  */
 record ProgramFiles(Path top, ProgramTree tree) {
   /** The kernel reads no more of a script's first line. */
-  private static final int MAX_FIRST_LINE_BYTES = 256;
+  static final int MAX_FIRST_LINE_BYTES = 256;
 
   private static final String OR_IGNORE = "or list it in " + IgnoreRules.FILE;
 
@@ -141,6 +142,15 @@ record ProgramFiles(Path top, ProgramTree tree) {
                   top.resolve(IgnoreRules.FILE),
                   ProgramFolder.description(top).getFileName()));
     }
+  }
+
+  /** The file of the bundle that a path names, also through links. */
+  Optional<Path> published(String path) throws IOException {
+    File file = new File(top.toFile(), path);
+    return file.isFile()
+        ? Optional.ofNullable(
+            tree.files().get(top.relativize(file.toPath().toRealPath()).toString()))
+        : Optional.empty();
   }
 
   /**

@@ -79,11 +79,21 @@ public record ProgramFolder(
           CondaEnvironment.SKIP_FIELD,
           CondaEnvironment.ACTIVATE_FIELD,
           "user",
+          "skip-env",
           "folders",
           "devices",
+          ShellErrors.FIELD,
           "operations");
   private static final List<String> OPERATION_FIELDS =
-      List.of("command", "description", "health", "sources", "memory", "workdir", "outputs");
+      List.of(
+          "command",
+          "description",
+          "health",
+          "sources",
+          "memory",
+          "workdir",
+          "outputs",
+          ShellErrors.FIELD);
   private static final List<String> HEALTH_FIELDS =
       List.of("http", "tcp", "command", "interval", "timeout", "start-timeout");
 
@@ -150,6 +160,7 @@ public record ProgramFolder(
     Map<String, Program.Operation> operations = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();
     Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) : Map.of();
+    boolean ignoresErrors = ShellErrors.areIgnored(root, false);
     YamlField listed = root.required("operations");
     for (Map.Entry<String, YamlField> each : listed.fields().entrySet()) {
       YamlField field = each.getValue();
@@ -162,14 +173,15 @@ public record ProgramFolder(
       OperationFields own = new OperationFields(field, tree);
       OperationSpec spec = own.spec();
       if (inImage.isEmpty() && spec.sources() != null) {
-        own.checkCommand(command, spec.sources(), notes::add);
+        own.checkCommand(command, spec.sources());
       }
-      if (ShellPipes.hideFailures(command, tree)) {
-        notes.add("warning: " + field.located(ShellPipes.WARNING));
-      }
+      List<String> signed =
+          ShellErrors.areIgnored(field, ignoresErrors)
+              ? command
+              : new ShellErrors(field, content, inImage.isEmpty()).strict(command);
       operations.put(
           each.getKey(),
-          new Program.Operation(command, health(field, command, env, folder, content), spec));
+          new Program.Operation(signed, health(field, command, env, folder, content), spec));
     }
     if (operations.isEmpty()) {
       throw listed.refusal("add an operation, like 'main: {command: [sh, main.sh]}'");

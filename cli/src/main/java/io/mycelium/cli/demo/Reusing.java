@@ -22,7 +22,7 @@ final class Reusing {
       component: words
       memory: 16 MiB
       operations:
-        count: {command: [bash, -euo, pipefail, -c, 'cat "$MYCELIUM_INPUTS"/* | wc -w']}
+        count: {command: [bash, -c, 'cat "$MYCELIUM_INPUTS"/* | wc -w']}
         sum: {command: [sh, -c, 'awk "{n += \\$1} END {print n}" "$MYCELIUM_INPUTS"/*/stdout']}
       """;
 

@@ -39,14 +39,14 @@ public final class InitCommand extends OutputCommand {
       operations:
         main:
           description: Greets, and counts the lines of the input files
-          command: [sh, main.sh]
+          command: [sh, main.sh]   # stops at the first failure; name bash to use pipes
       """;
 
   private static final String SCRIPT =
       """
       # Standard output is the result, standard error is the log, and exit status 0 is success.
       # Files that you write to $MYCELIUM_OUTPUTS are kept with the task.
-      set -eu
+      set -u
       echo "attempt $MYCELIUM_ATTEMPT of task $MYCELIUM_TASK" >&2
       printf 'Hello, %s!\\n' "${MYCELIUM_INPUT_NAME:-world}"
       for file in "$MYCELIUM_INPUTS"/*; do

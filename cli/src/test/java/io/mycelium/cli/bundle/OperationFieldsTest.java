@@ -114,10 +114,11 @@ final class OperationFieldsTest {
           sources: a.sh | expected a list like [align.sh, lib/]
           sources: [../a.sh] | is no path inside the folder
           sources: [lib] | the link 'lib/link' leads to 'a.sh', which is no source
-          sources: [b.sh] | the command starts 'a.sh'
+          sources: [b.sh] | the command names 'a.sh'
           outputs: [/tmp/x] | is no path inside the folder
           outputs: ['[a'] | '[a' is no pattern
           memory: lots | field 'operations.main.memory': 'lots' is not like 64 MiB
+          workdir: scratch | 'outputs: []'
           workdir: scrach | write 'workdir: scratch'
           """)
   void badField_isRefused(String field, String message) {
@@ -127,10 +128,16 @@ final class OperationFieldsTest {
   }
 
   @Test
-  void command_thatNamesAHiddenFileOrAShareInsideAWord_getsAWarning() throws IOException {
-    try (ProgramFolder read = read("command: [sh, b.sh, -j$MYCELIUM_CPUS], sources: []")) {
-      assertThat(String.join("\n", read.notes()))
-          .contains("names 'b.sh', which it can't see", "only as a whole word");
+  void command_thatNamesAHiddenFile_isRefused() {
+    assertThatThrownBy(() -> read("command: [cat, b.sh], sources: []"))
+        .hasMessageContaining("the command names 'b.sh', which it can't see");
+  }
+
+  @Test
+  void scratch_withAnEmptyListOfOutputs_isAllowed() throws IOException {
+    try (ProgramFolder read = read("command: [./a.sh], workdir: scratch, outputs: []")) {
+      var program = Objects.requireNonNull(read.bundle().declaration().extras().program());
+      assertThat(program.specOf("main")).isEqualTo(new OperationSpec(null, 0, true, List.of()));
     }
   }
 }

@@ -54,7 +54,7 @@ final class ProgramFolderTest {
     assertThat(declared.extras().program())
         .isEqualTo(
             new Program(
-                Map.of("main", new Program.Operation(List.of("sh", "a.sh"))),
+                Map.of("main", new Program.Operation(List.of("sh", "-e", "a.sh"))),
                 Map.of("A", "1.10", "B", "no"),
                 true,
                 Set.of(),
@@ -267,32 +267,6 @@ final class ProgramFolderTest {
 
     assertThat(read(yaml).declaration().extras().unpacked() != null).isEqualTo(packed);
     assertThat(notes(yaml)).hasSize(note == null ? 0 : 1).allMatch(line -> line.contains(note));
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '~',
-      quoteCharacter = '`',
-      textBlock =
-          """
-          [sh, -c, 'a x | gzip >b']                  ~                                ~ true
-          [bash, -ec, 'b="$(a | wc -l)"']            ~                                ~ true
-          [bash, -euo, pipefail, -c, 'a | b']        ~                                ~ false
-          [bash, -c, 'set -o pipefail; a | b']       ~                                ~ false
-          [sh, -c, 'a || b']                         ~                                ~ false
-          [jq, '.a | .b']                            ~                                ~ false
-          [sh, ./b.sh]                               ~ `# it's long\\na |\\n  b 'c'`   ~ true
-          [bash, b.sh]                               ~ set -euo pipefail; a | b       ~ false
-          [sh, b.sh]                                 ~ jq '.a | .b' # a | b           ~ false
-          [sh, b.sh]                                 ~ case $1 in a|b) c ;; esac      ~ false
-          """)
-  void pipe_thatHidesAFailure_getsAWarning(String command, String script, boolean warns)
-      throws IOException {
-    write("b.sh", String.valueOf(script).replace("\\n", "\n"));
-
-    assertThat(notes(PLAIN + "  b: {command: " + command + "}"))
-        .hasSize(warns ? 1 : 0)
-        .allMatch(line -> line.contains("operations.b") && line.contains("set -euo pipefail"));
   }
 
   private List<String> notes(String yaml) throws IOException {

@@ -40,6 +40,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   /** A process that a signal has ended has this status plus the signal's number. */
   static final int SIGNALS = 128;
 
+  private static final int BROKEN_PIPE = SIGNALS + 13;
   private static final int MAX_SIGNAL = 64;
   private static final int MAX_QUOTED_LENGTH = 300;
 
@@ -357,6 +358,10 @@ final class ProgramAttempt implements RunningTask, Runnable {
     StringBuilder text = new StringBuilder("the program exited with status " + status);
     if (status > SIGNALS && status <= SIGNALS + MAX_SIGNAL) {
       text.append(" (signal %d)".formatted(status - SIGNALS));
+    }
+    if (status == BROKEN_PIPE) {
+      text.append(
+          ", perhaps because a command such as head has closed a pipe early (use one that reads to the end, such as sed -n 1,10p)");
     }
     text.append(measured.hint(status, lastLine));
     text.append(WorkingFolder.hint(slot.spec(), lastLine));

@@ -151,6 +151,7 @@ abstract class ProgramContract {
     node.secrets.put("token", "book");
     assertThat(node.start(slot, "").text()).endsWith("status 3");
     assertThat(node.run("kill -SEGV $$").text()).endsWith("status 139 (signal 11)");
+    assertThat(node.run("exit 141").text()).contains("status 141 (signal 13)", "such as head");
   }
 
   @Test

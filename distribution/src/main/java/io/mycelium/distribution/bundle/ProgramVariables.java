@@ -84,13 +84,19 @@ public record ProgramVariables(
 
   /** The index of the script of the shell at this index; -1 if the shell reads a file. */
   private static int script(List<String> command, int shell) {
-    boolean hasScript = false;
+    int end = afterOptions(command, shell);
+    return command.stream().limit(end).skip(shell + 1L).anyMatch(SCRIPT_OPTION.asMatchPredicate())
+        ? end
+        : -1;
+  }
+
+  /** The index after the options of the shell at this index; it may lie beyond the command. */
+  public static int afterOptions(List<String> command, int shell) {
     int at = shell + 1;
     while (at < command.size() && OPTION.matcher(command.get(at)).matches()) {
-      hasScript |= SCRIPT_OPTION.matcher(command.get(at)).matches();
       at += OPTION_WITH_VALUE.matcher(command.get(at)).matches() ? 2 : 1;
     }
-    return hasScript ? at : -1;
+    return at;
   }
 
   private String in(String text) {

@@ -33,9 +33,9 @@ final class AttestEndToEnd {
       memory: 16 MiB
       operations:
         split: {command: [sh, -c, 'split -l 1 "$MYCELIUM_INPUTS/book" "$MYCELIUM_OUTPUTS/part-"']}
-        count: {command: [sh, -c, 'cat "$MYCELIUM_INPUTS"/* | wc -w']}
-        sum: {command: [sh, -c, 'echo total $(($(cat "$MYCELIUM_INPUTS"/*/stdout | paste -sd+)))']}
-        upper: {command: [sh, -c, 'cat "$MYCELIUM_INPUTS"/* | tr a-z A-Z >"$MYCELIUM_OUTPUTS/upper"']}
+        count: {command: [bash, -c, 'cat "$MYCELIUM_INPUTS"/* | wc -w']}
+        sum: {command: [bash, -c, 'echo total $(($(cat "$MYCELIUM_INPUTS"/*/stdout | paste -sd+)))']}
+        upper: {command: [bash, -c, 'cat "$MYCELIUM_INPUTS"/* | tr a-z A-Z >"$MYCELIUM_OUTPUTS/upper"']}
       """;
   private static final String PIPELINE =
       """

@@ -61,7 +61,7 @@ final class ExamplesEndToEnd {
     Shell.Ended ended =
         new Shell(work, programs, work)
             .run(
-                "MYCELIUM_STATE=. MYCELIUM_SECRETS=. PORT=1 bash '%s/examples/redis/serve.sh'"
+                "MYCELIUM_STATE=. MYCELIUM_SECRETS=. PORT=1 bash -e '%s/examples/redis/serve.sh'"
                     .formatted(HOME));
 
     assertThat(ended.code()).isNotZero();

@@ -54,7 +54,7 @@ record LongPrograms(HostFleet fleet, String name) {
       component: long
       memory: 16 MiB
       operations:
-        count: {command: [busybox, sh, count.sh]}
+        count: {command: [busybox, sh, -o, pipefail, count.sh]}
         prepare: {command: [busybox, sh, -c, 'busybox touch "$MYCELIUM_STATE/$MYCELIUM_INPUT_NAME.steps"']}
         stop: {command: [busybox, sh, -c, 'busybox touch "$MYCELIUM_STATE/$MYCELIUM_INPUT_NAME.stop"']}
         steps: {command: [busybox, sh, -c, 'busybox cat "$MYCELIUM_STATE/$MYCELIUM_INPUT_NAME.steps"']}

@@ -65,7 +65,7 @@ final class BatchesEndToEnd {
   static void publish() throws IOException {
     write(
         "script/component.yaml",
-        "{component: script, memory: 32 MiB, operations: {main: {command: [sh, main.sh]}, echo: {command: [sh, echo.sh]}}}");
+        "{component: script, memory: 32 MiB, operations: {main: {command: [sh, main.sh], shell-errors: ignore}, echo: {command: [sh, echo.sh]}}}");
     write("script/main.sh", "cd $MYCELIUM_OUTPUTS; . $MYCELIUM_INPUTS/*.sh");
     write("script/echo.sh", "printf %s \"$MYCELIUM_INPUT_LINE\"; cat >$MYCELIUM_OUTPUTS/stdin");
     done("publish WORK/script");

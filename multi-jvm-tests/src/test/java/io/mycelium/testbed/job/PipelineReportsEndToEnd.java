@@ -35,8 +35,8 @@ final class PipelineReportsEndToEnd {
       memory: 16 MiB
       operations:
         stamp: {command: [sh, -c, 'echo "$MYCELIUM_TASK $MYCELIUM_SETTING_MODE" >$MYCELIUM_OUTPUTS/stamp']}
-        many: {command: [sh, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
-        list: {command: [sh, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
+        many: {command: [bash, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
+        list: {command: [bash, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
         rows: {command: [sh, -c, 'seq $(cat $MYCELIUM_INPUTS/*); echo done >$MYCELIUM_OUTPUTS/log']}
       """;
 

@@ -43,8 +43,8 @@ final class PipelinesEndToEnd {
       operations:
         stamp: {command: [sh, -c, 'echo "$MYCELIUM_TASK $MYCELIUM_SETTING_MODE" >$MYCELIUM_OUTPUTS/stamp']}
         nap: {command: [sh, -c, 'sleep $MYCELIUM_INPUT_LINE; echo slept $MYCELIUM_INPUT_LINE']}
-        many: {command: [sh, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
-        list: {command: [sh, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
+        many: {command: [bash, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
+        list: {command: [bash, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
         test: {command: [sh, test.sh]}
         leave: {command: [sh, -c, 'mkfifo $TMPDIR/p; cat <>$TMPDIR/p >&2 &']}
       """;
@@ -86,7 +86,7 @@ final class PipelinesEndToEnd {
   void randomGraphsAndEdits_agreeWithASequentialEvaluator_alsoIfTheRunnersNodeIsKilled()
       throws IOException {
     write("mix/main.sh", RandomPipeline.PROGRAM);
-    publish("mix", "{memory: 16 MiB, operations: {main: {command: [sh, main.sh]}},");
+    publish("mix", "{memory: 16 MiB, operations: {main: {command: [bash, main.sh]}},");
     long first = Long.getLong("pipelines.seed", 1);
     List<String> expected = new ArrayList<>();
     for (long seed = first; seed < first + Long.getLong("pipelines.graphs", 4); seed++) {

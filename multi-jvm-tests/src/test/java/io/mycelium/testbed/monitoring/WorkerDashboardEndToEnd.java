@@ -24,7 +24,7 @@ final class WorkerDashboardEndToEnd {
       memory: 64 MiB
       operations:
         hold: {command: [sh, -c, 'text=$(seq 1500000); sleep 1d; echo "$text"']}
-        grow: {command: [sh, -c, '{ head -c 100M /dev/zero; sleep 60; } | tail']}
+        grow: {command: [bash, -c, '{ head -c 100M /dev/zero; sleep 60; } | tail']}
         check:
           command:
             - sh
@@ -37,7 +37,7 @@ final class WorkerDashboardEndToEnd {
       memory: 16 MiB
       operations:
         split: {command: [sh, -c, 'cd $MYCELIUM_OUTPUTS; touch $(seq 1001) a.txt "<b>.txt"']}
-        count: {command: [sh, -c, 'if ls $MYCELIUM_INPUTS | grep "<b>" >&2; then exit 3; fi']}
+        count: {command: [bash, -c, 'if ls $MYCELIUM_INPUTS | grep "<b>" >&2; then exit 3; fi']}
       """;
   private static final String PIPELINE =
       """

@@ -38,7 +38,7 @@ final class AttemptFilesEndToEnd {
       echo "$1 begins in $MYCELIUM_TASK" >&2
       case $1 in
         copy) cp -R "$MYCELIUM_INPUTS"/. . ;;
-        change) for file in "$MYCELIUM_INPUTS"/*; do chmod u+w "$file"; echo more >> "$file"; done; true ;;
+        change) for file in "$MYCELIUM_INPUTS"/*; do chmod u+w "$file" || :; echo more >> "$file" || :; done ;;
         print) echo "$MYCELIUM_TASK"; seq 30000 ;;
         link) ln -s "$TMPDIR" link ;;
         pipe) mkfifo pipe ;;

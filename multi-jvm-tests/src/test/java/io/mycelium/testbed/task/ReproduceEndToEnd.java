@@ -34,7 +34,7 @@ final class ReproduceEndToEnd {
         component: app
         operations:
           main:
-            command: [sh, main.sh]
+            command: [bash, main.sh]
             sources: [main.sh]
             memory: 32 MiB
             workdir: scratch

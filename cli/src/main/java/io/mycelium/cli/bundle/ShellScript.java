@@ -1,0 +1,237 @@
+package io.mycelium.cli.bundle;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a POSIX shell script far enough to find its pipelines and the files that it includes. It
+ * reports no syntax errors, and does not look into the strings of {@code eval} and {@code trap}.
+ */
+final class ShellScript {
+  private static final int MAX_DEPTH = 200;
+  private static final String END = "";
+  private static final String WORD_ENDS = " \t\n;&|()<>";
+  private static final Pattern BLANKS = Pattern.compile("(?:[ \t]|\\\\\n)*+(?:#[^\n]*+)?");
+  private static final Pattern OPERATOR =
+      Pattern.compile("\\|\\||&&|;[;&]|<<[-<]?|>[|&>]|<[&>]|[\n;&|()<>]");
+  private static final Set<String> LIST_ENDS = Set.of(END, ")", ";;", ";&");
+  private static final Set<String> SEPARATORS = Set.of("\n", ";", "&", "&&", "||", "|", "(");
+  private static final Set<String> BEFORE_COMMAND =
+      Set.of("if", "then", "elif", "else", "while", "until", "do", "{", "!");
+
+  /**
+   * What a script holds.
+   *
+   * @param pipeLines the line of each pipe, counted from 1
+   * @param included the argument of each {@code .} command, without its quotes
+   */
+  record Findings(List<Integer> pipeLines, List<String> included) {}
+
+  private record HereDocument(String delimiter, boolean stripsTabs, boolean expands) {}
+
+  private final String text;
+  private final Findings found;
+  private final Deque<HereDocument> pending = new ArrayDeque<>();
+  private int at;
+  private int line;
+  private int depth;
+
+  private ShellScript(String text, int line, int depth, Findings found) {
+    this.text = text;
+    this.line = line;
+    this.depth = depth;
+    this.found = found;
+  }
+
+  /** Reads a script; throws {@link IllegalArgumentException} if it nests too deeply. */
+  static Findings read(String text) {
+    Findings found = new Findings(new ArrayList<>(), new ArrayList<>());
+    new ShellScript(text, 1, 0, found).all();
+    return found;
+  }
+
+  private void all() {
+    while (at < text.length()) {
+      var _ = commands();
+    }
+  }
+
+  /** Reads a list of commands, and returns the token that ends it. */
+  private String commands() {
+    descend();
+    boolean isFirst = true;
+    String token = next();
+    while (!LIST_ENDS.contains(token) && !(isFirst && token.equals("esac"))) {
+      if (token.equals("|")) {
+        found.pipeLines().add(line);
+      } else if (token.equals("(")) {
+        var _ = commands();
+      } else if (isFirst && token.equals("case")) {
+        branches();
+      } else if (isFirst && token.equals(".")) {
+        found.included().add(unquoted(next()));
+      }
+      isFirst = SEPARATORS.contains(token) || (isFirst && BEFORE_COMMAND.contains(token));
+      token = next();
+    }
+    depth--;
+    return token;
+  }
+
+  /** Reads the rest of a {@code case}, in whose patterns a bar separates alternatives. */
+  private void branches() {
+    var _ = next();
+    var _ = nextOnAnyLine();
+    String token = nextOnAnyLine();
+    while (!token.equals("esac") && !token.equals(END)) {
+      while (!LIST_ENDS.contains(token)) {
+        token = next();
+      }
+      token = commands();
+      if (token.startsWith(";")) {
+        token = nextOnAnyLine();
+      }
+    }
+  }
+
+  private String nextOnAnyLine() {
+    String token = next();
+    while (token.equals("\n")) {
+      token = next();
+    }
+    return token;
+  }
+
+  /** The next operator, or the next word with its quotes. */
+  private String next() {
+    var _ = take(BLANKS);
+    String operator = take(OPERATOR);
+    if (operator.isEmpty()) {
+      return word();
+    }
+    if (operator.equals("<<") || operator.equals("<<-")) {
+      var _ = take(BLANKS);
+      String word = word();
+      String delimiter = unquoted(word);
+      pending.add(new HereDocument(delimiter, operator.endsWith("-"), delimiter.equals(word)));
+    }
+    while (operator.equals("\n") && !pending.isEmpty()) {
+      body(pending.remove());
+    }
+    return operator;
+  }
+
+  private String word() {
+    int start = at;
+    until(WORD_ENDS, false);
+    return text.substring(start, at);
+  }
+
+  private void body(HereDocument document) {
+    int firstLine = line;
+    StringBuilder body = new StringBuilder();
+    while (at < text.length()) {
+      String row = through('\n');
+      if ((document.stripsTabs() ? row.replaceFirst("^\t+", "") : row)
+          .equals(document.delimiter())) {
+        break;
+      }
+      body.append(row).append('\n');
+    }
+    if (document.expands()) {
+      new ShellScript(body.toString(), firstLine, depth, found).until("", true);
+    }
+  }
+
+  /** Moves to the first of these characters that is outside of quotes and expansions. */
+  private void until(String ends, boolean isQuoted) {
+    descend();
+    while (at < text.length() && ends.indexOf(text.charAt(at)) < 0) {
+      if (text.startsWith("$((", at)) {
+        advance(1);
+        parentheses();
+      } else if (text.startsWith("$(", at)) {
+        advance(2);
+        var _ = commands();
+      } else if (text.startsWith("${", at)) {
+        enclosed("}", isQuoted);
+      } else if (text.startsWith("`", at)) {
+        backquotes();
+      } else if (text.startsWith("\"", at) && !ends.isEmpty()) {
+        enclosed("\"", true);
+      } else if (text.startsWith("'", at) && !isQuoted) {
+        advance(1);
+        var _ = through('\'');
+      } else {
+        advance(text.startsWith("\\", at) ? 2 : 1);
+      }
+    }
+    depth--;
+  }
+
+  private void enclosed(String end, boolean isQuoted) {
+    advance(1);
+    until(end, isQuoted);
+    advance(1);
+  }
+
+  /** Reads an arithmetic expression, in which a bar is an operator. */
+  private void parentheses() {
+    int open = 0;
+    do {
+      open += text.startsWith("(", at) ? 1 : -1;
+      advance(1);
+      if (open > 0) {
+        until("()", true);
+      }
+    } while (open > 0);
+  }
+
+  private void backquotes() {
+    int end = at + 1;
+    while (end < text.length() && text.charAt(end) != '`') {
+      end += text.charAt(end) == '\\' ? 2 : 1;
+    }
+    String inner = text.substring(at + 1, Math.min(end, text.length()));
+    new ShellScript(inner.replaceAll("\\\\([$`\\\\])", "$1"), line, depth, found).all();
+    advance(end + 1 - at);
+  }
+
+  /** Moves past a character, and returns the text before it. */
+  private String through(char end) {
+    int index = text.indexOf(end, at);
+    String passed = text.substring(at, index < 0 ? text.length() : index);
+    advance(passed.length() + 1);
+    return passed;
+  }
+
+  private String take(Pattern pattern) {
+    Matcher matcher = pattern.matcher(text).region(at, text.length());
+    String taken = matcher.lookingAt() ? matcher.group() : "";
+    advance(taken.length());
+    return taken;
+  }
+
+  private void advance(int count) {
+    for (int end = Math.min(at + count, text.length()); at < end; at++) {
+      line += text.charAt(at) == '\n' ? 1 : 0;
+    }
+  }
+
+  private void descend() {
+    if (++depth > MAX_DEPTH) {
+      throw new IllegalArgumentException(
+          "its script nests more than %d levels deep in line %d, so it can't be searched for pipes: run it with bash"
+              .formatted(MAX_DEPTH, line));
+    }
+  }
+
+  private static String unquoted(String word) {
+    return word.replaceAll("[\"'\\\\]", "");
+  }
+}

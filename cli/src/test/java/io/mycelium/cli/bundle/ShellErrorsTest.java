@@ -1,0 +1,137 @@
+package io.mycelium.cli.bundle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ShellErrorsTest {
+  private final Path folder;
+
+  ShellErrorsTest(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  private void script(String name, String text) throws IOException {
+    Path file = Files.writeString(folder.resolve(name), text.replace("\\n", "\n"));
+    assertThat(file.toFile().setExecutable(true)).isTrue();
+  }
+
+  private List<String> signed(String top, String operation) throws IOException {
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        "component: a\noperations:\n  main: {%s}\n%s".formatted(operation, top));
+    try (ProgramFolder read = ProgramFolder.read(folder, null)) {
+      assertThat(read.notes()).isEmpty();
+      var program = Objects.requireNonNull(read.bundle().declaration().extras().program());
+      return Objects.requireNonNull(program.operations().get("main")).command();
+    }
+  }
+
+  private int statusOf(String top, String operation) throws IOException, InterruptedException {
+    return new ProcessBuilder(signed(top, operation))
+        .directory(folder.toFile())
+        .redirectOutput(Redirect.DISCARD)
+        .redirectError(Redirect.DISCARD)
+        .start()
+        .waitFor();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '~',
+      textBlock =
+          """
+          [sh, -c, 'false; true']                       ~ true
+          [bash, -c, 'false|true']                      ~ true
+          [bash, --norc, -uc, 'false | true']           ~ true
+          [/bin/sh, a]                                  ~ false; true
+          [bash, --, a]                                 ~ false | true
+          [env, A=1, bash, a]                           ~ false | true
+          [env, -u, A, bash, -c, 'false | true']        ~ true
+          [nice, -n, 1, ./a]                            ~ '#!/bin/bash\\nfalse | true'
+          [a]                                           ~ '#!/bin/sh\\nfalse; true'
+          [./a]                                         ~ '#! /usr/bin/env bash\\nfalse | true'
+          [./a]                                         ~ '#!/usr/bin/env -S bash -u\\nfalse | true'
+          [./a]                                         ~ false; true
+          """)
+  void failure_insideAScript_failsIt(String command, String script) throws Exception {
+    script("a", script);
+
+    assertThat(statusOf("", "command: " + command)).isEqualTo(1);
+  }
+
+  @Test
+  void script_keepsItsArguments_andItsChildShellsKeepTheirOptions() throws Exception {
+    script("a", "#!/bin/bash\n[ \"$0 $1 $2\" = './a -c x' ]\nbash -c 'false | true; false; true'");
+
+    assertThat(statusOf("", "command: [./a, -c, x]")).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "bash, -euo, pipefail, -c, a|b",
+        "sh, -o, errexit, -o, pipefail, -c, a|b",
+        "sh, -ec, a",
+        "jq, .a|.b",
+        "shellcheck, -s, bash, a",
+        "env, A=1, grep, sh, a",
+        "./a",
+        "./binary"
+      })
+  void command_thatNeedsNoOption_staysAsItIs(String words) throws IOException {
+    script("a", "#!/usr/bin/env python3\n1 | 2");
+    script("binary", "ELF\0|");
+
+    assertThat(String.join(", ", signed("", "command: [" + words + "]"))).isEqualTo(words);
+  }
+
+  @Test
+  void pipeline_inSh_isRefused_andEachRemedyWorks() throws Exception {
+    script("a", "#!/bin/sh\n\nfalse|true");
+    for (String command : List.of("[sh, a]", "[./a]", "[dash, /mycelium/component/a]")) {
+      assertThatThrownBy(() -> signed("", "command: " + command))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContainingAll(
+              "line 3, field 'operations.main'", "line 3 of a ", "bash", "shell-errors: ignore");
+    }
+    assertThatThrownBy(() -> signed("", "command: [sh, -c, 'a | b']"))
+        .hasMessageContaining("line 1 of the inline script");
+
+    assertThat(statusOf("", "command: [bash, a]")).isEqualTo(1);
+    assertThat(statusOf("", "command: [sh, -o, pipefail, a]")).isNotZero();
+    assertThat(statusOf("", "command: [./a], shell-errors: ignore")).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {". ./lib", "if :; then . \"$(dirname \"$0\")/lib\"; fi"})
+  void pipeline_inAFileThatShReads_isRefused(String line) throws IOException {
+    script("a", ". ./a\n" + line);
+    script("lib", "b | c");
+
+    assertThatThrownBy(() -> signed("", "command: [sh, a]")).hasMessageContaining("line 1 of lib");
+  }
+
+  @Test
+  void mode_ofTheFile_appliesUnlessTheOperationHasOne() throws IOException {
+    String ignore = "shell-errors: ignore";
+
+    assertThat(signed(ignore, "command: [sh, a]")).containsExactly("sh", "a");
+    assertThat(signed(ignore, "command: [sh, a], shell-errors: fail"))
+        .containsExactly("sh", "-e", "a");
+    assertThatThrownBy(() -> signed("shell-errors: no", "command: [a]"))
+        .hasMessageContaining("line 4, field 'shell-errors': 'no' is neither fail nor ignore");
+  }
+}
