@@ -65,6 +65,10 @@ class ValueTest(unittest.TestCase):
                 [warning] = logged.output
                 self.assertRegex(warning, message)
 
+    def test_keys_outside_of_ascii_hide_nothing(self):
+        with self.assertNoLogs("mycelium"):
+            inputs([{"剂量": 1, "体重": 2}])
+
     def test_options_take_numpy_values(self):
         self.assertEqual(
             encode_options({"time_limit": np.int64(2), "reuse": np.False_, "cpus": np.array(2)}),

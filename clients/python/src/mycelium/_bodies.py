@@ -66,7 +66,8 @@ def _base64(content: bytes) -> str:
 def _shared_variables(fields: Mapping[str, object]) -> Iterator[str]:
     keys: dict[str, str] = {}
     for key, value in fields.items():
-        variable = re.sub("[^A-Z0-9]", "_", key.upper())
+        escaped = "".join(char if char.isascii() else f"U{ord(char):04X}" for char in key)
+        variable = re.sub("[^A-Z0-9]", "_", escaped.upper())
         if fields[other := keys.setdefault(variable, key)] != value:
             yield (
                 f"{other!r} and {key!r} share the variable $MYCELIUM_INPUT_{variable}, which holds"

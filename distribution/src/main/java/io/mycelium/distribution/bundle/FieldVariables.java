@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The environment variables that a program gets for the fields of its input, or for its settings.
@@ -21,6 +22,7 @@ public record FieldVariables(
     Map<String, String> values, Map<String, String> faults, Set<String> unusable) {
   private static final int MAX_VARIABLES = 256;
   private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Z0-9]");
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
 
   /** A variable for each field: a string's text, or another value's JSON. */
   public static FieldVariables ofInput(byte[] input) {
@@ -48,7 +50,7 @@ public record FieldVariables(
     Set<String> unusable = new HashSet<>();
     for (Map.Entry<String, String> field : fields) {
       String key = field.getKey();
-      String name = prefix + NOT_IN_A_NAME.matcher(key.toUpperCase(Locale.ROOT)).replaceAll("_");
+      String name = prefix + name(escaped(key));
       String first = keys.get(name);
       if (field.getValue().equals(values.get(name))) {
         continue;
@@ -79,6 +81,43 @@ public record FieldVariables(
         values.put(name, field.getValue());
       }
     }
-    return new FieldVariables(values, faults, unusable);
+    FieldVariables variables = new FieldVariables(values, faults, unusable);
+    fields.stream()
+        .map(Map.Entry::getKey)
+        .distinct()
+        .collect(Collectors.groupingBy(key -> prefix + name(key)))
+        .forEach(
+            (name, sharing) ->
+                variables.addShortName(
+                    name, sharing.stream().map(key -> prefix + name(escaped(key))).toList()));
+    return variables;
+  }
+
+  /**
+   * Adds the name with {@code _} for the characters outside of ASCII, unless it is taken or would
+   * stand for different values.
+   */
+  private void addShortName(String name, List<String> exact) {
+    if (exact.contains(name)) {
+      return;
+    }
+    String value = values.get(exact.getFirst());
+    if (value != null && exact.stream().map(values::get).allMatch(value::equals)) {
+      values.putIfAbsent(name, value);
+    } else {
+      unusable.add(name);
+      faults.put(name, "$%s is not set; use $%s".formatted(name, String.join(" or $", exact)));
+    }
+  }
+
+  private static String name(String key) {
+    return NOT_IN_A_NAME.matcher(key.toUpperCase(Locale.ROOT)).replaceAll("_");
+  }
+
+  /** A shell takes only ASCII in a name, so other characters become their code points. */
+  private static String escaped(String key) {
+    return NOT_ASCII
+        .matcher(key)
+        .replaceAll(found -> "U%04X".formatted(found.group().codePointAt(0)));
   }
 }

@@ -1,6 +1,7 @@
 package io.mycelium.distribution.bundle;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -34,6 +35,27 @@ final class FieldVariablesTest {
                 "[1e999,{\"b\":2}]",
                 "MYCELIUM_INPUT_N",
                 "7"));
+  }
+
+  @Test
+  void of_keysOutsideOfAscii_haveTheirOwnVariables_andTheShortOnesThatAreClear() {
+    FieldVariables found =
+        FieldVariables.ofInput(
+            "{\"剂量\":1, \"体重\":2, \"höhe\":3, \"maße\":4, \"masse\":5}".getBytes(UTF_8));
+
+    assertThat(found.values())
+        .isEqualTo(
+            Map.of(
+                "MYCELIUM_INPUT_U5242U91CF", "1",
+                "MYCELIUM_INPUT_U4F53U91CD", "2",
+                "MYCELIUM_INPUT_HU00F6HE", "3",
+                "MYCELIUM_INPUT_H_HE", "3",
+                "MYCELIUM_INPUT_MAU00DFE", "4",
+                "MYCELIUM_INPUT_MASSE", "5"));
+    assertThat(found.conflicts()).isEmpty();
+    assertThat(found.unusable()).containsExactly("MYCELIUM_INPUT___");
+    assertThat(found.faults().get("MYCELIUM_INPUT___"))
+        .endsWith("use $MYCELIUM_INPUT_U5242U91CF or $MYCELIUM_INPUT_U4F53U91CD");
   }
 
   @Test
