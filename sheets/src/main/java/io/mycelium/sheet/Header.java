@@ -2,45 +2,44 @@ package io.mycelium.sheet;
 
 import static io.mycelium.sheet.Line.shown;
 
-import io.mycelium.api.FileNames;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The columns of a sheet, which make a row of a line. */
 final class Header {
   /** As many as become variables of a program. */
   private static final int MAX_COLUMNS = 256;
 
-  /** Not a folder's name on every system, or taken for a hidden file, an option or a comment. */
-  private static final Pattern UNSAFE_NAME =
-      Pattern.compile("^[-.#]|[/\\\\:*?\"<>|\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}\\x{fffd}]");
-
   private static final Pattern UNSAFE_COLUMN = Pattern.compile("[=:\\p{Cc}\\p{Cf}]");
 
   private final Line header;
-  private final SortedMap<String, Integer> positions = new TreeMap<>();
-  private final String nameColumn;
-  private final List<String> fileColumns;
+  private final Layout layout;
+  private final Map<String, Integer> positions = new LinkedHashMap<>();
 
-  /** The names of the columns are normalized, and the line has them all. */
-  Header(Line header, String nameColumn, List<String> fileColumns) {
+  /** The line has all columns of the layout. */
+  Header(Line header, Layout layout) {
     this.header = header;
-    this.nameColumn = nameColumn;
-    this.fileColumns = fileColumns;
+    this.layout = layout;
     if (header.filled().size() > MAX_COLUMNS) {
       throw header.refusal(
           "the header has %d columns, the limit is %d; remove some"
               .formatted(header.filled().size(), MAX_COLUMNS));
     }
     Map<String, String> cellsByVariable = new HashMap<>();
-    for (String cell : header.filled()) {
-      String column = Sheet.columnName(cell);
+    List<String> columns = header.columns(layout.columns());
+    for (int i = 0; i < columns.size(); i++) {
+      String cell = header.cell(i);
+      String column = columns.get(i);
+      if (cell.isEmpty()) {
+        continue;
+      }
       if (UNSAFE_COLUMN.matcher(column).find()) {
         throw header.refusal(
             "the column %s has '=', ':' or a control character; rename it".formatted(shown(cell)));
@@ -51,17 +50,21 @@ final class Header {
             "the columns %s and %s would both be $%s; rename one"
                 .formatted(shown(other), shown(cell), Sheet.variable(column)));
       }
-      positions.put(column, header.cells().indexOf(cell));
+      positions.put(column, i);
     }
   }
 
+  int number() {
+    return header.number();
+  }
+
+  /** The columns in the order of the file. */
   List<String> columns() {
     return List.copyOf(positions.keySet());
   }
 
-  /** Whether a line ends before the last column. */
-  boolean isShort(Line line) {
-    return line.cells().size() <= Collections.max(positions.values());
+  String cell(Line line, String column) {
+    return line.cell(Objects.requireNonNull(positions.get(column)));
   }
 
   /** The cells of a line in the order of {@link #columns}; refuses a line that does not fit. */
@@ -73,14 +76,6 @@ final class Header {
                 .formatted(i + 1, shown(line.cell(i)), header.number()));
       }
     }
-    String first = line.cell(0);
-    if (line.cells().size() == 1
-        && isShort(line)
-        && first.chars().anyMatch(c -> HeaderSearch.DELIMITERS.indexOf(c) >= 0)) {
-      throw line.refusal(
-          "%s is a single cell; use the delimiter of the header on line %d"
-              .formatted(shown(first), header.number()));
-    }
     return positions.values().stream().map(line::cell).toList();
   }
 
@@ -88,32 +83,11 @@ final class Header {
   Row row(int line, List<String> values) {
     Map<String, String> arguments = new TreeMap<>();
     positions.keySet().forEach(column -> arguments.put(column, values.get(arguments.size())));
-    String name = checkedName(line, arguments.getOrDefault(nameColumn, ""));
-    List<RowFile> files = RowFiles.of(line, fileColumns, arguments);
+    String name =
+        layout.nameColumns().stream().map(arguments::get).collect(Collectors.joining("/"));
+    List<RowFile> files = RowFiles.of(line, layout.fileColumns(), arguments);
+    layout.fileColumns().forEach(column -> arguments.put(column, ""));
     files.forEach(file -> arguments.put(file.column(), file.name()));
     return new Row(line, name, Collections.unmodifiableMap(arguments), RowFiles.distinct(files));
-  }
-
-  private String checkedName(int line, String name) {
-    if (name.isEmpty()) {
-      throw Line.refusal(
-          line,
-          "the row has no name in the column %s; give it one, or remove the row"
-              .formatted(shown(nameColumn)));
-    }
-    if (UNSAFE_NAME.matcher(name).find()
-        || name.getBytes(StandardCharsets.UTF_8).length > FileNames.MAX_NAME_BYTES) {
-      throw Line.refusal(
-          line,
-          "the name %s is not safe for a folder; choose one of at most %d bytes, without control characters and /\\:*?\"<>|, that does not begin with '.', '-' or '#'"
-              .formatted(shown(name), FileNames.MAX_NAME_BYTES));
-    }
-    if (Sheet.columnName(name).equals(nameColumn)) {
-      throw Line.refusal(
-          line,
-          "the header is ambiguous, as line %d also has %s; remove one of the lines, or rename the row"
-              .formatted(header.number(), shown(name)));
-    }
-    return name;
   }
 }

@@ -26,8 +26,10 @@ final class Records {
 
   private final Cells cells;
   private final Iterator<Line> lines;
+  private final boolean mayHaveComments;
 
-  Records(SheetText text, char delimiter) {
+  Records(SheetText text, char delimiter, @Nullable HashRows hashRows) {
+    mayHaveComments = hashRows != HashRows.KEEP;
     cells = new Cells(delimiter);
     lines =
         CsvReader.builder()
@@ -47,7 +49,7 @@ final class Records {
         if (line.cells().size() > MAX_CELLS) {
           throw line.refusal("it has over %d cells; remove some".formatted(MAX_CELLS));
         }
-        if (cells.isAfterSpace) {
+        if (cells.isAfterSpace && !(mayHaveComments && line.beginsWithHash())) {
           throw line.refusal("a space stands before a cell's opening quote; remove the space");
         }
         if (cells.isUnclosed) {
@@ -67,6 +69,14 @@ final class Records {
           cells.line(),
           "a quote is not closed at the end of its cell, or a cell has over %d characters; %s"
               .formatted(MAX_CELL_CHARS, QUOTES));
+    }
+  }
+
+  /** Skips the lines up to the one with this number, which must not be empty; none for 0. */
+  void skipTo(int number) {
+    for (int last = 0; last < number; ) {
+      Line line = next();
+      last = line == null ? number : line.number();
     }
   }
 
@@ -111,6 +121,7 @@ final class Records {
     @Override
     protected void handleBegin(long line) {
       read.clear();
+      isAfterSpace = false;
       swallowedDelimiters = 0;
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
  * A row of a sheet.
  *
  * @param line where the row begins in the file, from 1
- * @param name unique in the sheet, and safe as the name of a folder
+ * @param name the cells of the name columns, joined by slashes; unique, and safe as a relative path
  * @param arguments every column, sorted by name; a file column has the file's name among the
  *     inputs, or is empty
  * @param files sorted by column; a file that several columns name is listed once

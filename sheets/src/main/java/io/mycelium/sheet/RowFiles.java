@@ -16,14 +16,23 @@ final class RowFiles {
   /** From the root, a home folder or a drive, or a URL. */
   private static final Pattern ABSOLUTE = Pattern.compile("/|~/|[A-Za-z]:/|[A-Za-z][-+.\\w]*+://");
 
+  /** A cell that names no file on purpose. */
+  private static final String NONE = "-";
+
   private RowFiles() {}
 
-  /** A file for each of the columns whose cell is not empty. */
+  /** A file for each of the columns whose cell names one; refuses a row with only empty cells. */
   static List<RowFile> of(int line, List<String> columns, Map<String, String> cells) {
+    if (!columns.isEmpty() && columns.stream().map(cells::get).allMatch(""::equals)) {
+      throw Line.refusal(
+          line,
+          "the row names no file in %s; add the path, or write '%s' there to run it without a file"
+              .formatted(Line.listed(columns), NONE));
+    }
     Map<String, String> paths = new LinkedHashMap<>();
     for (String column : columns) {
       String cell = cells.getOrDefault(column, "");
-      if (!cell.isEmpty()) {
+      if (!cell.isEmpty() && !cell.equals(NONE)) {
         paths.put(column, normalized(line, cell));
       }
     }

@@ -5,13 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.text.Normalizer;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The checked rows of a CSV or TSV file. */
 public final class Sheet {
@@ -22,6 +18,7 @@ public final class Sheet {
   public static final int MAX_ROWS = 200_000;
 
   private static final Pattern SPACES = Pattern.compile("[\\s\\p{Z}]+");
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
   private static final Pattern NOT_IN_A_VARIABLE = Pattern.compile("[^A-Z0-9]");
 
   /** No cell has this character. */
@@ -33,48 +30,38 @@ public final class Sheet {
   private final Header header;
   private final List<Packed> packed = new ArrayList<>();
 
-  /** The first warning of each kind. */
-  private final Map<Oddity, String> warnings = new EnumMap<>(Oddity.class);
-
-  private enum Oddity {
-    TITLE,
-    SHORT_ROW,
-    NO_FILE
-  }
-
   private Sheet(Header header) {
     this.header = header;
   }
 
   /**
-   * Reads and checks all rows. The columns may be spelled in any way that {@link #columnName}
-   * accepts.
+   * Reads and checks all rows; there may be none.
    *
    * @throws IllegalArgumentException with a remedy; its message begins with {@code line N: },
    *     unless the file is too large or a column's name is empty
    */
-  public static Sheet read(byte[] bytes, String nameColumn, List<String> fileColumns) {
+  public static Sheet read(byte[] bytes, Layout layout) {
     if (bytes.length > MAX_BYTES) {
       throw new IllegalArgumentException(
           "the sheet has more than %d bytes, which is the limit; remove columns, or split it"
               .formatted(MAX_BYTES));
     }
-    String name = columnName(nameColumn);
-    List<String> files = fileColumns.stream().map(Sheet::columnName).distinct().sorted().toList();
-    List<String> wanted = Stream.concat(Stream.of(name), files.stream()).toList();
-    if (wanted.contains("")) {
+    if (layout.columns().contains("")) {
       throw new IllegalArgumentException("the name of a column is empty; give one of the header");
     }
-    HeaderSearch.Found found = HeaderSearch.find(SheetText.of(bytes), wanted);
-    Sheet sheet = new Sheet(new Header(found.line(), name, files));
-    if (!found.above().isEmpty()) {
-      sheet.warn(Oddity.TITLE, found.line(), "this is the header; the text above it is skipped");
-    }
-    sheet.addAll(found.rest(), !files.isEmpty());
-    if (sheet.packed.isEmpty()) {
-      throw found.line().refusal("no row follows the header; add one for each item");
-    }
+    SheetText text = SheetText.of(bytes);
+    HeaderSearch.Found found = HeaderSearch.find(text, layout);
+    Sheet sheet = new Sheet(new Header(found.line(), layout));
+    sheet.addAll(new Table(text, found, layout), new RowNames(layout, sheet.header, sheet.rows()));
     return sheet;
+  }
+
+  /** Returns this sheet, or refuses it like {@link #read} if it has only a header. */
+  public Sheet requireRows() {
+    if (packed.isEmpty()) {
+      throw Line.refusal(header.number(), "no row follows the header; add one for each item");
+    }
+    return this;
   }
 
   /** The argument of a column: in lower case, with {@code _} for each run of spaces inside it. */
@@ -84,13 +71,17 @@ public final class Sheet {
 
   /** The environment variable in which a program gets an argument. */
   public static String variable(String argument) {
+    String ascii =
+        NOT_ASCII
+            .matcher(argument)
+            .replaceAll(found -> "U%04X".formatted(found.group().codePointAt(0)));
     return "MYCELIUM_INPUT_"
-        + NOT_IN_A_VARIABLE.matcher(argument.toUpperCase(Locale.ROOT)).replaceAll("_");
+        + NOT_IN_A_VARIABLE.matcher(ascii.toUpperCase(Locale.ROOT)).replaceAll("_");
   }
 
   /** The names of the arguments that every row has, sorted. */
   public List<String> columns() {
-    return header.columns();
+    return header.columns().stream().sorted().toList();
   }
 
   /** The rows in the order of the file. The list makes a row anew each time that it is asked. */
@@ -110,41 +101,19 @@ public final class Sheet {
     };
   }
 
-  /** Warnings about likely mistakes in the sheet. Each begins with {@code line N: }. */
-  public List<String> warnings() {
-    return List.copyOf(warnings.values());
-  }
-
-  private void addAll(Records records, boolean hasFiles) {
-    Map<String, Integer> linesByName = new HashMap<>();
-    for (Line line; (line = records.next()) != null; ) {
+  private void addAll(Table table, RowNames names) {
+    for (Line line; (line = table.next()) != null; ) {
       if (packed.size() == MAX_ROWS) {
         throw line.refusal(
             "the sheet has more than %d rows, which is the limit; split it".formatted(MAX_ROWS));
       }
       List<String> values = header.values(line);
-      Row row = header.row(line.number(), values);
-      Integer earlier = linesByName.put(folded(row.name()), line.number());
-      if (earlier != null) {
-        throw line.refusal(
-            "the name %s is also on line %d; give each row a name that differs in more than case"
-                .formatted(Line.shown(row.name()), earlier));
-      }
-      if (header.isShort(line)) {
-        warn(Oddity.SHORT_ROW, line, "the row has fewer cells than the header; the rest is empty");
-      }
-      if (hasFiles && row.files().isEmpty()) {
-        warn(Oddity.NO_FILE, line, "the row names no file");
-      }
+      names.add(line, header.row(line.number(), values));
       packed.add(new Packed(line.number(), String.join(SEPARATOR, values).getBytes(UTF_8)));
     }
   }
 
-  private void warn(Oddity oddity, Line line, String text) {
-    warnings.computeIfAbsent(oddity, _ -> "line %d: %s".formatted(line.number(), text));
-  }
-
-  private static String folded(String text) {
+  static String folded(String text) {
     return Normalizer.normalize(text.toLowerCase(Locale.ROOT), Normalizer.Form.NFC);
   }
 }

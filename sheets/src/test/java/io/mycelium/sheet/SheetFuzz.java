@@ -27,7 +27,9 @@ public final class SheetFuzz {
   private static Optional<List<Row>> rows(byte[] file) {
     Sheet sheet;
     try {
-      sheet = Sheet.read(file, "sample", List.of("fq"));
+      sheet =
+          Sheet.read(
+              file, new Layout(List.of("sample"), List.of("fq"), null, null, Spelling.PIPELINE));
     } catch (IllegalArgumentException refused) {
       if (!String.valueOf(refused.getMessage()).startsWith("line ")) {
         throw refused;

@@ -22,7 +22,13 @@ class SheetTest {
   private static final String PLAIN = "sample,fq,read_group\n007,r/a.fq,1.10\nZoë,../b.fq,\n";
 
   private static Sheet read(String text, String... files) {
-    return Sheet.read(text.getBytes(UTF_8), "sample", List.of(files));
+    return read(text.getBytes(UTF_8), files);
+  }
+
+  private static Sheet read(byte[] bytes, String... files) {
+    return Sheet.read(
+            bytes, new Layout(List.of("sample"), List.of(files), null, null, Spelling.COMMAND_LINE))
+        .requireRows();
   }
 
   private static List<Row> withoutLines(Sheet sheet) {
@@ -47,7 +53,6 @@ class SheetTest {
                 "Zoë",
                 Map.of("sample", "Zoë", "fq", "b.fq", "read_group", ""),
                 List.of(new RowFile("fq", "../b.fq", "b.fq"))));
-    assertThat(sheet.warnings()).isEmpty();
   }
 
   static Stream<String> spellings() {
@@ -64,10 +69,14 @@ class SheetTest {
         PLAIN.replaceAll("(?m)^", ","),
         PLAIN.replaceAll("[^,\n]+", "\"$0\""),
         PLAIN.replaceAll("[^,\n]+", "\"$0\"").replace(',', ';'),
-        PLAIN.replace(",\n", "\n"),
+        "#" + PLAIN,
+        "# made by a, \"b\", c, and d\n# " + PLAIN,
+        "[Header]\nDate,May,7\n[Reads]\n" + "151\n".repeat(99) + "[Data]\n" + PLAIN,
+        "[Data],,\n" + PLAIN + ",,\n[Settings],,\nTrim,0,\n",
+        ("[Data],,\n" + PLAIN + "[Settings],,\nTrim,0,\n").replace(',', ';'),
         PLAIN.replace("r/a", ".\\x\\..\\r\\\\a"),
         PLAIN.replace("sample,fq,read_group", " Sample ,FQ,Read  Group"),
-        "Plate 1,,\n\"Run 7, May\",by Kim,\n\n" + PLAIN,
+        "Plate 1,,\n\"Run 7, May\",by Kim\n\n" + PLAIN,
         "Samples, May\n" + PLAIN.replace(',', ';'),
         "sep=;\r\n" + PLAIN.replace(',', ';'),
         "sep=,\n" + PLAIN,
@@ -91,7 +100,7 @@ class SheetTest {
     for (String mark : name.contains("16") ? List.of(MARK, "") : List.of(MARK)) {
       byte[] bytes = (mark + PLAIN).getBytes(Charset.forName(name));
 
-      assertThat(Sheet.read(bytes, "sample", List.of()).rows()).isEqualTo(read(PLAIN).rows());
+      assertThat(read(bytes).rows()).isEqualTo(read(PLAIN).rows());
     }
   }
 
@@ -106,7 +115,7 @@ class SheetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"sample\na\nb", "sample\t\na\t\nb\t\n", "Title;\nsample;\na;\nb;"})
+  @ValueSource(strings = {"sample\na\nb", "sample\t\na\t\nb\t\n", "[Data];\nsample;\na;\nb;"})
   void read_oneColumn_needsNoDelimiter(String text) {
     assertThat(read(text).rows()).extracting(Row::name).containsExactly("a", "b");
   }
@@ -123,12 +132,50 @@ class SheetTest {
   }
 
   @Test
-  void read_titleShortRowAndNoFile_warnsOnceOfEach() {
-    assertThat(read("Title\nsample,fq\na\nb\n", "fq").warnings())
-        .containsExactly(
-            "line 2: this is the header; the text above it is skipped",
-            "line 3: the row has fewer cells than the header; the rest is empty",
-            "line 3: the row names no file");
+  void read_headerWithAHash_keepsItUnlessTheColumnIsNamedWithout() {
+    assertThat(read("#donor,sample\nd,a").columns()).containsExactly("#donor", "sample");
+    assertThat(read("#fq,sample\nx,a", "#fq").columns()).containsExactly("#fq", "sample");
+    assertThat(read("#fq,sample\nx,a", "fq").columns()).containsExactly("fq", "sample");
+  }
+
+  @Test
+  void read_columnsOutsideOfAscii_doNotClash() {
+    assertThat(read("sample,剂量,体重,maße,masse\na,1,2,3,4").rows().getFirst().arguments())
+        .isEqualTo(Map.of("sample", "a", "剂量", "1", "体重", "2", "maße", "3", "masse", "4"));
+  }
+
+  /** A sheet, the advice of its refusal, and the sheet of a user who follows that. */
+  static Stream<Arguments> remedies() {
+    String head = "sample,fq,n\n";
+    return Stream.of(
+        Arguments.of(head + "a,x\n", "end each row with ','", head + "a,x,\n", "fq=x, n="),
+        Arguments.of(head + "a,x\n", "remove 'n' from the header", "sample,fq\na,x", "fq=x"),
+        Arguments.of("sample\tfq\tn\na\tx", "with a tab", "sample\tfq\tn\na\tx\t", "fq=x, n="),
+        Arguments.of("sample,fq\na,x,", "name the missing column", head + "a,x,", "fq=x, n="),
+        Arguments.of(head + "a,x,1,5", "in quotes", head + "a,x,\"1,5\"", "fq=x, n=1,5"),
+        Arguments.of(head + "a,x,\"5", "inside it twice", head + "a,x,\"\"\"5\"", "fq=x, n=\"5"),
+        Arguments.of(head + "a, \"x\",1", "remove the space", head + "a,\"x\",1", "fq=x, n=1"),
+        Arguments.of(head + "a,,1", "write '-'", head + "a,-,1", "fq=, n=1"),
+        Arguments.of(head + "a,/a.fq,1", "../a.fq", head + "a,../a.fq,1", "fq=a.fq, n=1"),
+        Arguments.of(
+            head + "a,x,1\n[More]\nb,y,2",
+            "[Data] above the header",
+            "[Data]\n" + head + "a,x,1\n[More]\nb,y,2",
+            "fq=x, n=1"),
+        Arguments.of(
+            "sample,fq\nsample;fq\na;x", "sep=;", "sep=;\nsample,fq\nsample;fq\na;x", "fq=x"));
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @MethodSource("remedies")
+  void read_afterTheAdvice_givesTheRow(String text, String advice, String fixed, String cells) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read(text, "fq"))
+        .withMessageContaining(advice);
+
+    assertThat(read(fixed, "fq").rows())
+        .extracting(row -> row.arguments().toString())
+        .containsExactly("{" + cells + ", sample=a}");
   }
 
   static Stream<Arguments> faults() {
@@ -147,7 +194,24 @@ class SheetTest {
             "line 1: the columns 'a-b' and 'a b' would both be $MYCELIUM_INPUT_A_B"),
         Arguments.of("sample,fq,a=b\na,x", "line 1: the column 'a=b'"),
         Arguments.of("sample,fq,a:b\na,x", "line 1: the column 'a:b'"),
-        Arguments.of("sample,fq\na,x,5", "line 2: cell 3, '5', has no column"),
+        Arguments.of("sample,fq,\na,x,5", "line 2: cell 3, '5', has no column"),
+        Arguments.of("sample,fq,n\na,x,1\nb,2", "line 3: the row has 2 cells, but the header"),
+        Arguments.of("sample,fq,n\nb,2\na,x,1", "line 2: the row has 2 cells, but the header"),
+        Arguments.of("sample,fq,n,\na,x,1,\nb,2,", "line 3: the row has 3 cells, but the header"),
+        Arguments.of("sample,fq,n\na,x,\nb,y,z,", "line 3: the row has 4 cells, but the header"),
+        Arguments.of("sample,fq,n\na,x\nb,y", "line 2: every row has fewer cells"),
+        Arguments.of("sample,fq\n1,a,\n2,b,", "line 2: every row has more cells"),
+        Arguments.of("n,sample,fq\n1,a,x\n#2,b,y", "line 3: '#2' begins with '#'"),
+        Arguments.of(",n,sample,fq\n,#2,b,y", "line 2: '#2' begins with '#'"),
+        Arguments.of("fq,sample\nx,#b", "line 2: the name '#b' begins with '#'"),
+        Arguments.of("sample,fq\n# a note, \"b\"\na,x", "line 2: '# a note' begins with '#'"),
+        Arguments.of("#f00,a,x\nn,sample,fq\n1,b,y", "line 1: '#f00' begins with '#'"),
+        Arguments.of("a,x,\nsample,fq,n\nz,y,1", "line 1: the header is ambiguous"),
+        Arguments.of("sample,fq\na,", "line 2: the row names no file"),
+        Arguments.of("[A]\nsample,fq\na,x\n[B]\nsample,n\na,1", "line 5: the sections 'A', 'B'"),
+        Arguments.of("[A]\nsample,fq\na,x\n[a]\nsample,fq\nb,y", "line 5: the section 'a' is"),
+        Arguments.of("[A]\nsample,fq\na,x\n[B]\n\"\n[C]\nsample,fq", "line 5: a quote is never"),
+        Arguments.of("[A]\n".repeat(101), "line 101: the sheet has more than 100 sections"),
         Arguments.of(",sample,fq\n0,a,x", "line 2: cell 1, '0', has no column"),
         Arguments.of("sample,fq\na,x\nb,\"y\nc,z\n", "line 3: a quote is never closed"),
         Arguments.of("sample,fq\na,x\n\"", "line 3: a quote is never closed"),
@@ -178,7 +242,7 @@ class SheetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"..", ".a", "a/b", "a\\b", "-rf", "# note", "a*", "a\033[2J"})
+  @ValueSource(strings = {"..", ".a", "a/b", "a\\b", "-rf", "a*", "a\033[2J"})
   void read_unsafeName_isRefusedAsText(String name) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read("sample\n" + name))
@@ -186,10 +250,18 @@ class SheetTest {
             "line 2: the name '" + name.replace('\033', '?') + "' is not safe");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a\nsample\nz", "a,\nsample,note\nx,1\nz,"})
+  void read_headerSortedAmongItsRows_isRefused(String text) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read(text))
+        .withMessageStartingWith("line 1: the header is ambiguous");
+  }
+
   @Test
   void read_windows1252_isRefused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Sheet.read(PLAIN.getBytes(ISO_8859_1), "sample", List.of()))
+        .isThrownBy(() -> read(PLAIN.getBytes(ISO_8859_1)))
         .withMessage("line 3: it is not valid UTF-8; save the sheet as CSV in UTF-8");
   }
 
@@ -205,7 +277,7 @@ class SheetTest {
         .isThrownBy(() -> read(full + "more"))
         .withMessageStartingWith("line 200002: the sheet has more than 200000 rows");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Sheet.read(new byte[Sheet.MAX_BYTES + 1], "sample", List.of()))
+        .isThrownBy(() -> read(new byte[Sheet.MAX_BYTES + 1]))
         .withMessageContaining("more than 16777216 bytes");
   }
 }

@@ -7,10 +7,11 @@ import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
-import io.mycelium.sheet.MissingColumnException;
+import io.mycelium.sheet.Layout;
 import io.mycelium.sheet.Row;
 import io.mycelium.sheet.RowFile;
 import io.mycelium.sheet.Sheet;
+import io.mycelium.sheet.Spelling;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,14 +44,11 @@ final class RowItems {
   }
 
   static Sheet read(Path file, String nameColumn, List<String> fileColumns) {
+    Layout layout = new Layout(List.of(nameColumn), fileColumns, null, null, Spelling.COMMAND_LINE);
     try (InputStream in = Files.newInputStream(file)) {
-      return Sheet.read(in.readNBytes(Sheet.MAX_BYTES + 1), nameColumn, fileColumns);
+      return Sheet.read(in.readNBytes(Sheet.MAX_BYTES + 1), layout).requireRows();
     } catch (IOException e) {
       throw LocalInputs.unreadable(file, e);
-    } catch (MissingColumnException e) {
-      String option =
-          e.column().equals(Sheet.columnName(nameColumn)) ? "--name-column" : "--file-column";
-      throw new RefusedException("%s: %s with %s".formatted(file, e.getMessage(), option), e);
     } catch (IllegalArgumentException e) {
       throw new RefusedException("%s: %s".formatted(file, e.getMessage()), e);
     }
@@ -87,12 +85,9 @@ final class RowItems {
     return new EachOptions.Items(new byte[0], List.copyOf(uploads.keySet()), this::items);
   }
 
-  /** The warnings about the sheet and about the arguments that all rows share. */
+  /** The warnings about the arguments that all rows share. */
   List<String> warnings() {
-    return Stream.concat(
-            sheet.warnings().stream().map(warning -> file + ": " + warning),
-            inputs.warnings(fields, input(sheet.rows().getFirst())).stream())
-        .toList();
+    return inputs.warnings(fields, input(sheet.rows().getFirst()));
   }
 
   private void requireOwnColumns() {

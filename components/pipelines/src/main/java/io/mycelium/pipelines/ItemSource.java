@@ -1,6 +1,6 @@
 package io.mycelium.pipelines;
 
-import java.util.List;
+import io.mycelium.sheet.Layout;
 
 /** An entry of a step's field {@code each}. */
 sealed interface ItemSource {
@@ -25,5 +25,5 @@ sealed interface ItemSource {
   }
 
   /** One item for each row of the sheet that is the source's only file. */
-  record Rows(Source source, String nameColumn, List<String> fileColumns) implements ItemSource {}
+  record Rows(Source source, Layout layout) implements ItemSource {}
 }

@@ -23,7 +23,7 @@ final class PipelineReader {
       List.of(
           "run", "versions", "files", "each", "item-as", "with", "options", "parallel", "reuse");
 
-  static final List<String> ROWS_FIELDS = List.of("rows", "name", "files");
+  static final List<String> ROWS_FIELDS = List.of("rows", "name", "files", "section", "hash-rows");
   static final List<String> GATHER_FIELDS = List.of("gather", "depth");
 
   private static final int MAX_DEPTH = 8;
@@ -224,11 +224,7 @@ final class PipelineReader {
       each.add(
           new ItemSource.Rows(
               Source.of(required(entry, fields, "rows"), ""),
-              required(entry, fields, "name").text(),
-              Optional.ofNullable(fields.get("files")).stream()
-                  .flatMap(columns -> columns.items().stream())
-                  .map(Field::text)
-                  .toList()));
+              SheetLayout.of(required(entry, fields, "name"), fields)));
     } else if (folder.isEmpty()) {
       entry.fields().forEach((name, inside) -> addItemSources(inside, name + "/", each));
     } else {

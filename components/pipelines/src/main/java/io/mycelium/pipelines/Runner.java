@@ -45,7 +45,6 @@ final class Runner {
   private final Set<String> ownOpen = new HashSet<>();
   private final Set<String> counted = new HashSet<>();
   private final Set<String> checked = new HashSet<>();
-  private final Set<String> sheetWarnings = new HashSet<>();
 
   /** These replace a difference from the run before, if the step has found earlier work anyway. */
   private final Map<StepRun, String> itemReasons = new HashMap<>();
@@ -180,11 +179,6 @@ final class Runner {
 
   private void read(StepRun step) {
     step.read(upstream, fleet, steps.values().stream().allMatch(each -> each.open.isEmpty()));
-    step.step.sources().stream()
-        .flatMap(source -> step.sheetsOf(source.step()))
-        .flatMap(sheet -> sheet.warnings().stream())
-        .filter(sheetWarnings::add)
-        .forEach(warnings::add);
   }
 
   /** Starts what can start, and takes the ends of tasks; false if nothing is left to do. */

@@ -26,7 +26,7 @@ record SheetItems(List<Steps.Item> items, Set<String> used, List<String> warning
   static SheetItems read(ItemSource.Rows rows, List<Source.Batch> batches, Fleet fleet) {
     Source source = rows.source();
     List<Entry> sheets = Source.gather(List.of(source), _ -> batches);
-    if (sheets.isEmpty() && source.optional()) {
+    if (sheets.isEmpty()) {
       return new SheetItems(List.of(), Set.of(), List.of());
     }
     if (sheets.size() != 1) {
@@ -49,7 +49,10 @@ record SheetItems(List<Steps.Item> items, Set<String> used, List<String> warning
     }
     byte[] content = fleet.content(sheet);
     try {
-      return of(Sheet.read(content, rows.nameColumn(), rows.fileColumns()), source, sheet, batches);
+      Sheet read = Sheet.read(content, rows.layout());
+      // A step that finds nothing to do writes only the header.
+      boolean needsRows = source.step().equals(Source.INPUT) && !source.optional();
+      return of(needsRows ? read.requireRows() : read, source, sheet, batches);
     } catch (IllegalArgumentException e) {
       throw refusal(source, sheet, String.valueOf(e.getMessage()));
     }
@@ -81,8 +84,7 @@ record SheetItems(List<Steps.Item> items, Set<String> used, List<String> warning
           new Steps.Item(
               row.name(), files.stream().distinct().toList(), argumentsOf(rows, items.size())));
     }
-    return new SheetItems(
-        items, used, rows.warnings().stream().map(text -> sheet.name() + ": " + text).toList());
+    return new SheetItems(items, used, List.of());
   }
 
   /** A view, since the sheet holds its rows in a tenth of the memory. */
