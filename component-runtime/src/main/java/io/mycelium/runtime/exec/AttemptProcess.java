@@ -251,12 +251,14 @@ final class AttemptProcess {
     }
     boolean network = slot.program().network() || attempt.port() != 0;
     SandboxMounts mounts = SandboxMounts.of(slot, attempt, folders);
-    return sandbox.around(
-        line.words(),
-        mounts.offers().addTo(line.declared()),
-        folders,
-        new Sandbox.Options(
-            slot.names(), network, slot.spec().scratch(), linger(slot, attempt), mounts));
+    return sandbox
+        .current()
+        .around(
+            line.words(),
+            mounts.offers().addTo(line.declared()),
+            folders,
+            new Sandbox.Options(
+                slot.names(), network, slot.spec().scratch(), linger(slot, attempt), mounts));
   }
 
   static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {

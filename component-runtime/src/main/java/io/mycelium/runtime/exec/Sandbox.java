@@ -8,7 +8,6 @@ import io.mycelium.runtime.confinement.ProcFile;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,16 +54,8 @@ public final class Sandbox {
   static final List<String> SYSTEM =
       List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
 
-  /** The rest of {@code /etc} may hold keys and passwords that the node's user can read. */
-  private static final String SETTINGS =
-      "{alternatives,ld.so.cache,ld-musl-*,os-release,group,localtime,mime.types,fonts,java,java-*,"
-          + "crypto-policies,R,ImageMagick-*}";
-
   /** A file among an attempt's secrets, none of which has this name. */
   private static final String ARGUMENTS = ".arguments";
-
-  /** Leaves descriptors for {@code hosts} and {@code passwd}. */
-  private static final int MAX_COPIES = LimitedProcess.MAX_OPENED - 2;
 
   private static final List<String> NETWORK_SETTINGS =
       List.of(
@@ -84,6 +75,7 @@ public final class Sandbox {
   private final ProgramSettings settings;
   private final Path hidden;
   private final String searchPath;
+  private final Path etc;
   private final HostOffers offers;
   private final DeviceLocks locks;
   private volatile @Nullable Working working;
@@ -106,7 +98,12 @@ public final class Sandbox {
       SandboxMounts mounts) {}
 
   /** The command line that all attempts share, and the paths that it shows. */
-  record Working(Command start, List<Path> visible, Path hidden) {
+  record Working(Command start, List<Path> visible, Path hidden, SandboxLayout layout) {
+    /** The same with the software that is installed now. Blocks. */
+    Working current() throws IOException {
+      return layout.read();
+    }
+
     /** Whether a program sees this file of the node, and the file that it links to. */
     boolean shows(Path file) throws IOException {
       return Stream.of(file.normalize(), file.toRealPath())
@@ -197,7 +194,12 @@ public final class Sandbox {
    * @param searchPath the node's {@code PATH}, on which {@code bwrap} is looked up
    */
   public Sandbox(ProgramSettings settings, Path hidden, String searchPath) {
+    this(settings, hidden, searchPath, Path.of("/etc"));
+  }
+
+  Sandbox(ProgramSettings settings, Path hidden, String searchPath, Path etc) {
     this.settings = settings;
+    this.etc = etc;
     this.hidden = hidden;
     this.searchPath = searchPath;
     this.locks = new DeviceLocks(hidden.resolve("device-locks"));
@@ -251,7 +253,8 @@ public final class Sandbox {
       return "bwrap is not on the node's PATH: install bubblewrap";
     }
     try {
-      Working candidate = layout(bwrap.get());
+      Working candidate =
+          new SandboxLayout(bwrap.get(), etc, settings.visiblePaths(), hidden).read();
       Optional<String> failure = probe(candidate.start());
       if (failure.isPresent()) {
         return broken(failure.get());
@@ -292,7 +295,7 @@ public final class Sandbox {
     if (known != null) {
       return known;
     }
-    Command start = Objects.requireNonNull(working).start();
+    Command start = Objects.requireNonNull(working).current().start();
     List<String> failures = new ArrayList<>();
     for (Overlay candidate : Overlay.candidates(searchPath)) {
       try {
@@ -318,7 +321,7 @@ public final class Sandbox {
   }
 
   /** The beginning of every command line, without any file of the node. */
-  private static List<String> namespaces(String bwrap) {
+  static List<String> namespaces(String bwrap) {
     List<String> words = new ArrayList<>(List.of(bwrap, "--unshare-all", "--as-pid-1"));
     words.addAll(List.of("--die-with-parent", "--new-session", "--cap-drop", "ALL"));
     words.addAll(List.of("--proc", "/proc", "--dev", "/dev"));
@@ -328,45 +331,6 @@ public final class Sandbox {
       words.addAll(List.of("--ro-bind-try", "/proc/sys", "/proc/sys"));
     }
     return words;
-  }
-
-  private Working layout(Path bwrap) throws IOException {
-    List<String> words = namespaces(bwrap.toString());
-    List<Path> wanted = new ArrayList<>(SYSTEM.stream().map(Path::of).toList());
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/etc"), SETTINGS)) {
-      files.forEach(wanted::add);
-    }
-    List<Path> copied =
-        wanted.stream()
-            .filter(each -> Files.isRegularFile(each) && Files.isReadable(each))
-            .toList();
-    wanted.add(JAVA_HOME);
-    wanted.addAll(settings.visiblePaths());
-    List<Path> visible = new ArrayList<>();
-    List<Path> opened = new ArrayList<>();
-    for (Path each : wanted) {
-      if (Files.exists(each) && visible.stream().noneMatch(each::startsWith)) {
-        // A link or a small copy costs less than a mount.
-        Path real = each.toRealPath();
-        if (visible.stream().anyMatch(real::startsWith)) {
-          words.addAll(mount("--symlink", real, each));
-        } else if (copied.contains(each) && opened.size() < MAX_COPIES) {
-          words.addAll(copy(real, each, opened));
-        } else {
-          words.addAll(mount("--ro-bind", real, each));
-        }
-        visible.add(each);
-      }
-    }
-    Path fleet = Files.exists(hidden) ? hidden.toRealPath() : hidden;
-    for (Path each : visible) {
-      if (Files.exists(fleet) && fleet.startsWith(each.toRealPath())) {
-        String inside = each.resolve(each.toRealPath().relativize(fleet)).toString();
-        words.addAll(List.of("--tmpfs", inside, "--remount-ro", inside));
-      }
-    }
-    return new Working(
-        new Command(List.copyOf(words), List.copyOf(opened)), List.copyOf(visible), fleet);
   }
 
   /**
@@ -402,12 +366,12 @@ public final class Sandbox {
         .equals("/bin/sh\0-c\0" + AWAIT_OTHERS + "\0");
   }
 
-  private static List<String> mount(String how, Path from, Path to) {
+  static List<String> mount(String how, Path from, Path to) {
     return List.of(how, from.toString(), to.toString());
   }
 
   /** Adds a file to those opened. Bubblewrap copies it into the root, and closes it. */
-  private static List<String> copy(Path from, Path to, List<Path> opened) {
+  static List<String> copy(Path from, Path to, List<Path> opened) {
     int descriptor = LimitedProcess.FIRST_DESCRIPTOR + opened.size();
     opened.add(from);
     return List.of("--file", Integer.toString(descriptor), to.toString());

@@ -122,6 +122,27 @@ final class ProgramFixture implements AutoCloseable {
       String nodePath,
       Confinement confinement,
       HostOffer... offers) {
+    this(root, Path.of("/etc"), mode, nodePath, confinement, List.of(offers));
+  }
+
+  /** A node with the sandbox, on a machine that has its settings in another folder. */
+  ProgramFixture(Path root, Path etc) {
+    this(
+        root,
+        etc,
+        ProgramSettings.Mode.REQUIRED,
+        System.getenv("PATH"),
+        Confinement.none("none in a test"),
+        List.of());
+  }
+
+  private ProgramFixture(
+      Path root,
+      Path etc,
+      ProgramSettings.Mode mode,
+      String nodePath,
+      Confinement confinement,
+      List<HostOffer> offers) {
     if (mode == ProgramSettings.Mode.REQUIRED
         && nodePath.equals(System.getenv("PATH"))
         && "none()".equals(System.getProperty("test.tags"))) {
@@ -140,9 +161,9 @@ final class ProgramFixture implements AutoCloseable {
             mode,
             "/usr/bin:/bin",
             List.of(root, root.resolve("visible")),
-            List.of(offers));
+            offers);
     ProcessLimits limits = new ProcessLimits(MEMORY_BYTES, MEMORY_BYTES, SOON, SOON, 48, 256);
-    this.ofNode = new Sandbox(settings, root.resolve("fleet"), nodePath);
+    this.ofNode = new Sandbox(settings, root.resolve("fleet"), nodePath, etc);
     this.tier =
         new ProgramTier(
             new ProgramTier.Settings(

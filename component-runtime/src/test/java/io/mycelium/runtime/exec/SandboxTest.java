@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Programs under the real bubblewrap. */
 @Tag("programs")
@@ -100,6 +101,25 @@ final class SandboxTest extends ProgramContract {
         cat /etc/group
         """;
     assertThat(node.run(script).text()).isEqualTo(Files.readString(Path.of("/etc/group")));
+  }
+
+  @Test
+  void loadedProgram_seesTheSettingsOfNewSoftware_butNothingElseOfEtc_andOutlastsItsRemoval(
+      @TempDir Path etc, @TempDir Path root) throws IOException {
+    Path old = Files.createDirectory(etc.resolve("fonts"));
+    try (ProgramFixture other = new ProgramFixture(root, etc)) {
+      LoadedSlot slot =
+          other.script(
+              "cd '%s'; ls; cat R/*; ls -A java/fleet; touch R/x && echo w; :".formatted(etc));
+      assertThat(other.start(slot, "").text()).isEqualTo("fonts\n");
+
+      Files.writeString(Files.createDirectory(etc.resolve("R")).resolve("Renviron"), "set\n");
+      Files.writeString(Files.createDirectory(etc.resolve("ssh")).resolve("key"), "key");
+      Files.createSymbolicLink(etc.resolve("java"), root);
+      Files.delete(old);
+
+      assertThat(other.start(slot, "").text()).isEqualTo("R\njava\nset\n");
+    }
   }
 
   @Test
