@@ -14,11 +14,20 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Shows the history in a proof. Its text is the signer's, so each line is escaped. */
-record ProofReport(Attestation proof) {
+/**
+ * Shows the history in a proof. Its text is the signer's, so each line is escaped.
+ *
+ * @param matched the names in the proof of each file that was checked
+ */
+record ProofReport(Attestation proof, Map<String, List<String>> matched) {
+  ProofReport(Attestation proof) {
+    this(proof, Map.of());
+  }
+
   /** Reads and verifies a proof, but does not check whose it is. */
   static Attestation read(String name, InputStream in) throws IOException {
     try {
@@ -70,6 +79,9 @@ record ProofReport(Attestation proof) {
             .put("signer", proof.signer().value())
             .put("signed-on", proof.signedOn().toString());
     facts.setAll(Json.MAPPER.<ObjectNode>valueToTree(history));
+    if (!matched.isEmpty()) {
+      facts.set("matched", Json.MAPPER.valueToTree(matched));
+    }
     gaps.forEach(facts.putArray("gaps")::add);
     closing.stream().map(String::strip).forEach(facts.putArray("notes")::add);
     var _ =

@@ -1,7 +1,6 @@
 package io.mycelium.cli.audit;
 
 import io.mycelium.audit.attest.Attestation;
-import io.mycelium.audit.attest.Provenance;
 import io.mycelium.audit.proof.ExportReader;
 import io.mycelium.audit.replay.ProvenanceCheck;
 import io.mycelium.cli.base.OutputCommand;
@@ -9,7 +8,9 @@ import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.operator.RefusedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -19,7 +20,8 @@ final class SubjectOptions {
   @Option(
       names = "--subject",
       paramLabel = "FILE",
-      description = "Requires that the proof is about this file; can be repeated.")
+      description =
+          "Requires that this file is a result of the proof, and the one of its name if there is such; can be repeated.")
   private List<Path> subjects = new ArrayList<>();
 
   @Option(
@@ -38,8 +40,13 @@ final class SubjectOptions {
       throw command.usage("--witness applies to an export; name one with --log");
     }
     Attestation proof = options.attestation(file, command);
-    subjects.forEach(subject -> requireSubject(file, proof, subject, command));
-    ProofReport report = new ProofReport(proof);
+    Map<String, List<String>> matched = new LinkedHashMap<>();
+    for (Path subject : subjects) {
+      String digest = AuditWhyCommand.digestOf(subject, command);
+      matched.put(
+          subject.toString(), new SubjectMatch(subject, digest).namesIn(file, proof.history()));
+    }
+    ProofReport report = new ProofReport(proof, matched);
     List<String> unproved = new ArrayList<>(report.unproved());
     if (subjects.isEmpty()) {
       unproved.add("that your file is this result; name it with --subject");
@@ -55,27 +62,15 @@ final class SubjectOptions {
       }
     }
     unproved.forEach(limit -> closing.add("Not proved: " + limit + "."));
-    String names = subjects.stream().map(Path::toString).collect(Collectors.joining(", "));
+    String names =
+        matched.entrySet().stream()
+            .map(each -> each.getKey() + " as " + SubjectMatch.listed(each.getValue()))
+            .collect(Collectors.joining(", "));
     String verdict = proof.history().allGaps().isEmpty() ? "verified: " : "";
     return report.print(
         command,
         verdict + file + (names.isEmpty() ? " is signed by the fleet" : " is about " + names),
         closing);
-  }
-
-  private static void requireSubject(
-      Path file, Attestation proof, Path subject, OutputCommand command) {
-    String digest = AuditWhyCommand.digestOf(subject, command);
-    List<Provenance.File> stated = proof.history().subjects();
-    if (stated.stream().noneMatch(each -> each.digest().equals(digest))) {
-      throw new RefusedException(
-          "%s is NOT VERIFIED: its SHA-256 is %s, and %s is about %s; it is another file, or it was changed"
-              .formatted(
-                  subject,
-                  digest,
-                  file,
-                  stated.size() == 1 ? stated.getFirst().digest() : stated.size() + " others"));
-    }
   }
 
   private static int compare(

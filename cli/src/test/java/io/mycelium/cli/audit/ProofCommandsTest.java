@@ -132,6 +132,46 @@ final class ProofCommandsTest {
   }
 
   @Test
+  void resultOfOneSample_underTheNameOfAnother_isRefused() throws IOException {
+    Path proof = proofOf("call/one/result", "call/two/result", "result");
+
+    for (String name : List.of("out/call/two/result", "two/result", "two/./result", "out/result")) {
+      assertThat(verify(proof, name, "call/one/result")).as(said).isOne();
+      assertThat(said).contains("NOT VERIFIED", "content of 'call/one/result'").hasLineCount(1);
+    }
+    assertThat(verify(proof, "out/call/one/result", "call/one/result")).as(said).isZero();
+    assertThat(verify(proof, "out/result", "result")).as(said).isZero();
+  }
+
+  @Test
+  void renamedResult_verifies_andIsShownWithItsNameInTheProof() throws IOException {
+    Path proof = proofOf("one/result", "two/result");
+
+    for (String name : List.of("copy", "mail/result", "none/result")) {
+      assertThat(verify(proof, name, "two/result")).as(said).isZero();
+      assertThat(said.lines().findFirst().orElseThrow()).endsWith(name + " as 'two/result'");
+    }
+    assertThat(
+            run("verify", proof, "--subject", folder.resolve("copy"), "--root", root(), "-o=json"))
+        .isZero();
+    assertThat(Json.literal(said).path("matched").path(folder + "/copy"))
+        .hasToString("[\"two/result\"]");
+  }
+
+  /** A proof of results, each of which has its name as its content. */
+  private Path proofOf(String... names) throws IOException {
+    List<Provenance.File> results =
+        Stream.of(names)
+            .map(name -> new Provenance.File(name, Digest.of(name.getBytes(UTF_8)).hex()))
+            .toList();
+    List<Provenance.Step> steps =
+        results.stream().map(file -> step(file.name(), "", List.of(), file.digest())).toList();
+    List<Provenance.Bundle> bundles = history(List.of(), "").bundles();
+    return write(
+        OURS.sign(new Provenance(results, steps, List.of(), bundles, List.of(), Map.of())));
+  }
+
+  @Test
   void changedOrMissingStep_isRefused() throws IOException {
     JsonNode shorter = Json.literal(payload(whole));
     shorter.at("/predicate/mycelium_history").withArrayProperty("steps").remove(0);
@@ -276,6 +316,12 @@ final class ProofCommandsTest {
 
   private int verify(String proof) throws IOException {
     return run("verify", write(proof), "--subject", subject, "--root", root());
+  }
+
+  private int verify(Path proof, String name, String content) throws IOException {
+    Path file = folder.resolve(name);
+    Files.createDirectories(file.normalize().resolveSibling(""));
+    return run("verify", proof, "--subject", Files.writeString(file, content), "--root", root());
   }
 
   private Path write(String proof) throws IOException {
