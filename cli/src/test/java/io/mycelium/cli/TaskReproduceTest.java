@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,79 @@ final class TaskReproduceTest {
         .hasContent("a=b.sh\nin\nnew.txt\ncontent\n2 1073741824");
     assertThat(dir.resolve("component").toFile().list()).containsExactly("a=b.sh");
     assertThat(dir.resolve("run-2/work/hit")).doesNotExist();
+  }
+
+  @Test
+  @Tag("programs")
+  void inputsAndOwnFiles_withBubblewrap_areReadOnly() throws Exception {
+    publish(
+        "",
+        "command: [a=b.sh]",
+        """
+        for file in "$MYCELIUM_INPUTS"/in/* "$MYCELIUM_INPUTS/new" "$MYCELIUM_SECRETS/new" new; do
+          if (echo more >>"$file"); then exit 3; fi
+        done
+        """);
+    assertThat(reproduce().code()).isZero();
+
+    assertThat(run(dir, 0)).contains("Read-only file system");
+    assertThat(dir.resolve("inputs/" + FILE)).hasBinaryContent(CONTENT);
+  }
+
+  @Test
+  void changeOfTheInputs_withoutBubblewrap_failsTheRun_andReachesNoOther() throws Exception {
+    publish("", "command: [a=b.sh], workdir: scratch, outputs: [out]", "");
+    assertThat(reproduce().code()).isZero();
+    Path tools = Files.createDirectory(temp.resolve("tools"));
+    Files.createSymbolicLink(tools.resolve("bwrap"), Path.of("/bin/false"));
+    String path = "PATH=" + tools + ":" + System.getenv("PATH");
+
+    // As root may, the program overrides the files' modes.
+    for (String change :
+        List.of("for f in in/*; do echo more >>\"$f\"; done", ": >\"$MYCELIUM_INPUTS/new\"")) {
+      edit("chmod -R u+w \"$MYCELIUM_INPUTS\"; %s; : >out".formatted(change));
+      assertThat(run(dir, 1, path)).contains("has changed its inputs");
+    }
+    edit("cat in/* >out; ls \"$MYCELIUM_INPUTS\" >>out");
+    assertThat(run(dir, 0, path)).contains("run-3");
+    assertThat(dir.resolve("run-3/outputs/out")).hasContent("content\nin");
+    assertThat(dir.resolve("run-3/work/" + FILE)).hasBinaryContent(CONTENT);
+  }
+
+  @Test
+  void outputs_thatANodeRefuses_failTheRun() throws Exception {
+    publish("", "command: [a=b.sh], workdir: scratch, outputs: ['*.txt']", "");
+    assertThat(reproduce().code()).isZero();
+    Map<String, String> refused =
+        Map.of(
+            "ln -s \"$MYCELIUM_INPUTS\"/in/* \"$MYCELIUM_OUTPUTS/b\"", "nor a link to one",
+            "cd \"$MYCELIUM_OUTPUTS\"; : >b; ln -s \"$PWD/b\" c", "nor a link to one",
+            "ln -s ../../stdin \"$MYCELIUM_OUTPUTS/b\"", "nor a link to one",
+            "mkfifo \"$MYCELIUM_OUTPUTS/b\"", "nor a link to one",
+            ": >\"$TMPDIR/b\"; ln -s \"$TMPDIR/b\" b.txt", "nor a link to one",
+            "ln -s none b.txt", "nor a link to one",
+            "echo other >\"$MYCELIUM_OUTPUTS/a.txt\"", "differs between",
+            ": >'b\\c.txt'", "choose another name",
+            ": >\"$MYCELIUM_OUTPUTS/b\nc\"", "choose another name",
+            "cd \"$MYCELIUM_OUTPUTS\"; d=$(printf %0200d 0); mkdir $d; : >$d/$d", "255 bytes");
+
+    for (Map.Entry<String, String> each : refused.entrySet()) {
+      edit("echo a >a.txt; " + each.getKey());
+      assertThat(run(dir, 1)).as(each.getKey()).contains(each.getValue());
+    }
+    edit("ln -s none b.txt; exit 3");
+    assertThat(run(dir, 3)).doesNotContain("nor a link");
+    edit(
+        "mv in/* a.txt; ln -s a.txt b.txt; cp a.txt \"$MYCELIUM_OUTPUTS\"; ln -s a.txt ../outputs/c");
+    assertThat(run(dir, 0)).contains("run-12");
+    assertThat(dir.resolve("run-12/outputs").toFile().list()).containsOnly("a.txt", "b.txt", "c");
+  }
+
+  private void edit(String script) throws IOException {
+    Path file = dir.resolve("component/a=b.sh");
+    Files.delete(file);
+    assertThat(Files.writeString(file, "#!/bin/sh\n" + script).toFile().setExecutable(true))
+        .isTrue();
   }
 
   @Test

@@ -78,7 +78,7 @@ record Reproduction(Task task, Manifest manifest, List<Image> images, byte[] inp
       lines.add("Working folder: component/ instead of %s in the image.".formatted(workdir));
     }
     lines.add(
-        "Sandbox: none. The program has your rights, files and network, can change its own files, and finds nothing at /mycelium.");
+        "Sandbox: none. The program has your rights, files and network, and finds nothing at /mycelium. Without bubblewrap, it can change its own files.");
     lines.add(
         "Settings: none. Export each $MYCELIUM_SETTING_KEY that the command names, and add others to the script.");
     lines.add("Secrets and state: secrets/ and state/ are empty. Put in what the program needs.");

@@ -41,7 +41,7 @@ final class ReproductionScript {
       #!/bin/sh
       # Runs the command of a task. Each run gets a new folder run-N for its outputs.
       set -eu
-      here=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
+      here=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd -P)
       java=$(command -v java || echo java)
       conda=${CONDA_PREFIX:-/opt/env}
       n=1
@@ -53,7 +53,7 @@ final class ReproductionScript {
   private static final String SCRATCH =
       """
       cp -pRP "$here/component" "$run/work"
-      cd "$here/inputs"
+      cd "$inputs"
       find . -type f -exec sh -ec 'for file; do
         link=$0/${file#./}
         if [ -e "$link" ]; then printf "%s is an input and a source\\n" "$file" >&2; exit 1; fi
@@ -61,30 +61,6 @@ final class ReproductionScript {
         ln -s "$PWD/${file#./}" "$link"
       done' "$run/work" {} +
       cd "$run/work"
-      """;
-
-  /** Copies the matching files of a scratch folder, except unchanged inputs and sources. */
-  private static final String COLLECT =
-      """
-      collect() {
-        find . ! -type d | grep -E -e "$1" | while IFS= read -r file; do
-          if [ ! -f "$file" ] || [ "$file" -ef "$here/inputs/$file" ]; then continue; fi
-          source=$here/component/$file
-          if [ ! "$file" -nt "$source" ] && cmp -s "$file" "$source"; then continue; fi
-          mkdir -p "$run/outputs/${file%/*}"
-          cp -f "$file" "$run/outputs/$file"
-        done
-      }
-      """;
-
-  private static final String REQUIRE =
-      """
-      require() {
-        if [ "$status" = 0 ] && ! (cd "$run/outputs" && find . ! -type d | grep -Eq -e "$1"); then
-          printf 'the output %s matches no file that the program wrote\\n' "$2" >&2
-          status=1
-        fi
-      }
       """;
 
   /** As on a node, a bare name is the component's file if there is one. */
@@ -118,24 +94,23 @@ final class ReproductionScript {
         mkdir "$run" "$run/outputs" "$run/tmp"
         printf '(the outputs go to %s)\\n' "$run/outputs" >&2
         """);
+    script.append(FileRules.PROTECT_INPUTS);
     script.append(operation.spec().scratch() ? SCRATCH : "cd \"$here/component\"\n");
-    script.append("status=0\nenv -i \\\n");
+    script.append("status=0\nprotected env -i \\\n");
     variables.forEach((name, value) -> script.append("  " + quoted(name + "=" + value) + " \\\n"));
     return script
         .append("  /bin/sh -c " + quoted(EXEC) + " sh \\\n  ")
         .append(command.stream().map(ReproductionScript::quoted).collect(Collectors.joining(" ")))
         .append(" <\"$here/stdin\" || status=$?\n")
+        .append(FileRules.CHECK_INPUTS)
         .append(outputs())
         .append("exit \"$status\"\n")
         .toString();
   }
 
   private String outputs() {
-    StringBuilder lines = new StringBuilder();
+    StringBuilder lines = new StringBuilder(FileRules.FUNCTIONS);
     List<String> patterns = operation.spec().outputs();
-    if (!patterns.isEmpty()) {
-      lines.append(operation.spec().scratch() ? COLLECT : "").append(REQUIRE);
-    }
     for (String pattern : operation.spec().scratch() ? patterns : List.<String>of()) {
       lines.append("collect %s\n".formatted(quoted(OutputExpression.of(pattern))));
     }
@@ -143,7 +118,7 @@ final class ReproductionScript {
       lines.append(
           "require %s %s\n".formatted(quoted(OutputExpression.of(pattern)), quoted(pattern)));
     }
-    return lines.toString();
+    return lines.append(FileRules.CHECK_OUTPUTS).toString();
   }
 
   private void addVariables(int port) {
@@ -163,6 +138,7 @@ final class ReproductionScript {
         .forEach(
             (name, value) ->
                 variables.put(name, value.startsWith("/") ? withFolders(value) : value));
+    variables.put("MYCELIUM_INPUTS", variable("inputs"));
     variables.put("MYCELIUM_JAVA", variable("java"));
     if (work.has(false)) {
       variables.remove("MYCELIUM_JAVA");
