@@ -1,6 +1,7 @@
 package io.mycelium.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
@@ -50,21 +51,21 @@ final class CondaBuildsTest {
     this.node = new ScriptedNode(temp.resolve("fleet"), (_, query) -> releases.page(query));
     this.key = releases.newKey();
     // Micromamba caches a package by its name.
-    ProcessBuilder pack = new ProcessBuilder("sh", "-ec", PACKAGE, "sh", "" + temp.getFileName());
-    assertThat(pack.directory(temp.toFile()).inheritIO().start().waitFor()).isZero();
+    pack(PACKAGE, "" + temp.getFileName());
     try (ProgramFolder tools = read("image-tools", "")) {
       releases.publish(tools.bundle(), key);
     }
   }
 
   @Test
-  void lock_isBuiltOnce_forAllComponentsOfAKey_andActivatedOnRequest() throws IOException {
-    assertThat(publish("one", "conda: ../a.lock", key, false)).doesNotContainKey("BUILD");
+  void lock_isBuiltOnce_forAllComponentsOfAKey_andActivatedUnlessDeclined() throws IOException {
+    assertThat(publish("one", "conda: ../a.lock\nactivate: false", key, false))
+        .doesNotContainKey("BUILD");
     for (String name : new String[] {"two", "two", "one"}) {
-      assertThat(publish(name, "conda: ../b.lock\nactivate: true", key, false))
-          .containsEntry("BUILD", "1");
+      assertThat(publish(name, "conda: ../b.lock", key, false)).containsEntry("BUILD", "1");
     }
-    assertThat(publish("two", "conda: ../b.lock", key, false)).doesNotContainKey("BUILD");
+    assertThat(publish("two", "conda: ../b.lock\nactivate: false", key, false))
+        .doesNotContainKey("BUILD");
     assertThat(published).isEqualTo(4);
     assertThat(temp.resolve("builds")).content().hasLineCount(1);
 
@@ -83,6 +84,41 @@ final class CondaBuildsTest {
     releases.say(
         new ReleaseStatement.Yank(new ComponentId("one.conda"), Version.parse("0.1.2"), "bad"));
     assertThat(publish("three", fields, key, false)).containsEntry("BUILD", "3");
+  }
+
+  @Test
+  void preLinkScript_isRefused_untilItsPackageIsSkipped() throws Exception {
+    String name = temp.getFileName() + "x";
+    pack(PACKAGE.replace("post-link", "pre-link"), name);
+
+    assertThatThrownBy(() -> publish("one", "conda: ../a.lock", key, false))
+        .hasMessageContainingAll("pre-link", "'skip-post-link: [%s]'".formatted(name));
+    assertThat(publish("one", "conda: ../a.lock\nskip-post-link: [%s]".formatted(name), key, false))
+        .containsKey("CONDA_PREFIX");
+  }
+
+  @Test
+  void variablesOfTheEnvironmentFile_areRefused_untilEnvHasThem() throws IOException {
+    Files.writeString(
+        temp.resolve("noarch/repodata.json"),
+        """
+        {"packages": {"a-1-0.tar.bz2": {"name": "a", "version": "1", "build": "0",
+          "build_number": 0, "subdir": "noarch", "md5": "%032d", "depends": []}}}"""
+            .formatted(1));
+    Files.writeString(
+        temp.resolve("a.yml"),
+        "channels: ['file://%s', nodefaults]\ndependencies: [a]\n'variables':\n  A: 1\n  B: 2\n"
+            .formatted(temp));
+
+    assertThatThrownBy(() -> read("one", "conda: ../a.yml\nenv: {A: 1}"))
+        .hasMessageContainingAll("a.yml, line 5", "variables.B", "'env'", "'activate: false'");
+    read("one", "conda: ../a.yml\nenv: {A: 1, B: 2}").close();
+    read("one", "conda: ../a.yml\nactivate: false").close();
+  }
+
+  private void pack(String script, String name) throws IOException, InterruptedException {
+    ProcessBuilder pack = new ProcessBuilder("sh", "-ec", script, "sh", name);
+    assertThat(pack.directory(temp.toFile()).inheritIO().start().waitFor()).isZero();
   }
 
   /** Returns the program's variables. An older version wrote no record of its search. */

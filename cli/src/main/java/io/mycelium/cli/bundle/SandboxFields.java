@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The fields of a program's file that need the sandbox, with the images that they name opened. */
 final class SandboxFields {
+  /** The field with the variables of the image that no program can get. */
+  static final String SKIP_ENV_FIELD = "skip-env";
+
   private static final String USUAL_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
   private final Map<String, YamlField> fields;
@@ -57,8 +60,8 @@ final class SandboxFields {
     CondaEnvironment.Options options =
         new CondaEnvironment.Options(
             skipped == null ? List.of() : skipped.list("[gdk-pixbuf]"),
-            activate != null && activate.as(ProgramFolder::flag));
-    var _ =
+            activate == null || activate.as(ProgramFolder::flag));
+    CondaEnvironment conda =
         open(
             "conda",
             access,
@@ -66,6 +69,55 @@ final class SandboxFields {
                 new CondaEnvironment(
                     folder.resolve(text), chosen, options, given.status(), notes::add));
     this.platform = sources.isEmpty() ? asked : chosen;
+    requireVariablesOfImage();
+    if (conda != null && options.activates()) {
+      conda.description().ifPresent(text -> requireInEnv(conda.file(), text));
+    }
+  }
+
+  /** A variable of the image that no program can get is left out only at the author's word. */
+  private void requireVariablesOfImage() {
+    YamlField skip = needingImage(fields.get(SKIP_ENV_FIELD));
+    YamlField field = fields.get("image");
+    if (image == null || field == null) {
+      return;
+    }
+    Map<String, String> unusable = image.unusableVariables();
+    List<String> skipped = skip == null ? List.of() : skip.list("[a.b]");
+    for (Map.Entry<String, String> each : unusable.entrySet()) {
+      if (!skipped.contains(each.getKey())) {
+        throw field.refusal(
+            "the program can't get all of the image's ENV: %s. To leave such variables out, write '%s: %.500s'; a command like [env, a.b=1, PROGRAM] can still set them"
+                .formatted(each.getValue(), SKIP_ENV_FIELD, unusable.keySet()));
+      }
+    }
+    for (String name : skipped) {
+      if (skip != null && image.env().containsKey(name)) {
+        throw skip.refusal(
+            "the program gets '%s' from the image: remove it here, and give it another value in 'env'"
+                .formatted(name));
+      }
+    }
+  }
+
+  /** The file stays private, since it may hold secrets, so its values are not published unasked. */
+  private void requireInEnv(Path environment, String text) {
+    YamlField env = fields.get("env");
+    Set<String> own = env == null ? Set.of() : env.fields().keySet();
+    for (YamlField document : YamlField.documents(environment, text)) {
+      YamlField variables = document.fields().get("variables");
+      if (variables == null || variables.isNull()) {
+        continue;
+      }
+      for (Map.Entry<String, YamlField> each : variables.fields().entrySet()) {
+        if (!own.contains(each.getKey())) {
+          throw each.getValue()
+              .refusal(
+                  "the program would run without it: set it in 'env' of component.yaml, which the release log shows, or remove it here. %s skips the whole activation"
+                      .formatted(CondaEnvironment.NO_ACTIVATION));
+        }
+      }
+    }
   }
 
   private @Nullable YamlField needingConda(String name) {
@@ -155,11 +207,7 @@ final class SandboxFields {
   Map<String, String> env(Map<String, String> own) {
     Map<String, String> all = new TreeMap<>();
     if (image != null) {
-      all.put(
-          "PATH",
-          image
-              .env(why -> notes.add("warning: a variable of the image is left out: " + why))
-              .getOrDefault("PATH", USUAL_PATH));
+      all.put("PATH", image.env().getOrDefault("PATH", USUAL_PATH));
     }
     all.putAll(own);
     if (fields.containsKey("conda")) {

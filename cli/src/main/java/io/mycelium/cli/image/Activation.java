@@ -1,5 +1,6 @@
 package io.mycelium.cli.image;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.bundle.Image;
@@ -62,11 +63,11 @@ final class Activation {
         var _ = work.run(List.of("tar", "-xf", layer.file().toString(), "-C", env.toString()));
       }
       Map<String, String> found = new TreeMap<>(BEFORE);
-      for (Path file : files(env.resolve("etc/conda/env_vars.d"), ".json")) {
-        found.putAll(texts(Json.MAPPER.readTree(file.toFile()), notes));
+      for (Path file : files(env.resolve("etc/conda/env_vars.d"), "")) {
+        putAll(found, object(env, file));
       }
       for (Path file : files(env.resolve("conda-meta"), "/state")) {
-        found.putAll(texts(Json.MAPPER.readTree(file.toFile()).path("env_vars"), notes));
+        putAll(found, object(env, file).path("env_vars"));
       }
       if (!files(env.resolve("etc/conda/activate.d"), ".sh").isEmpty()) {
         found = afterScripts(new PostLinkScripts(work, env), found, platform, notes);
@@ -79,8 +80,8 @@ final class Activation {
       return found;
     } catch (IOException e) {
       throw new IOException(
-          "its activation failed. Remove the cause, or replace '%s' in component.yaml by the variables in 'env': %s"
-              .formatted(CondaEnvironment.ACTIVATE_FIELD, e.getMessage()),
+          "its activation failed. Remove the cause, or write %s in component.yaml, and set the variables that the program needs in 'env': %s"
+              .formatted(CondaEnvironment.NO_ACTIVATION, e.getMessage()),
           e);
     }
   }
@@ -144,26 +145,37 @@ final class Activation {
       if (pair.length == 2 && !OF_THE_SHELL.contains(pair[0])) {
         String value =
             SEARCH_PATHS.contains(pair[0]) ? pair[1].replaceAll("^:+|:+$|:+(?=:)", "") : pair[1];
-        put(after, pair[0], value, notes);
+        put(after, pair[0], value);
       }
     }
     return after;
   }
 
-  private static Map<String, String> texts(JsonNode object, Consumer<String> notes) {
-    Map<String, String> texts = new TreeMap<>();
-    object.forEachEntry((name, value) -> put(texts, name, value.asText(), notes));
-    return texts;
+  private static JsonNode object(Path env, Path file) throws IOException {
+    String problem = "%s is no JSON object".formatted(env.relativize(file));
+    JsonNode content;
+    try {
+      content = Json.MAPPER.readTree(file.toFile());
+    } catch (JsonProcessingException e) {
+      throw new IOException(problem, e);
+    }
+    if (!content.isObject() && !content.isMissingNode()) {
+      throw new IOException(problem);
+    }
+    return content;
   }
 
-  private static void put(
-      Map<String, String> into, String name, String value, Consumer<String> notes) {
+  private static void putAll(Map<String, String> into, JsonNode object) throws IOException {
+    for (Map.Entry<String, JsonNode> each : object.properties()) {
+      put(into, each.getKey(), each.getValue().asText());
+    }
+  }
+
+  private static void put(Map<String, String> into, String name, String value) throws IOException {
     try {
       into.put(name, Program.checkVariable(name, value));
     } catch (VerificationException e) {
-      notes.accept(
-          TerminalText.line(
-              "warning: %.80s of the activation is left out: %s".formatted(name, e.getMessage())));
+      throw new IOException("no program can get %.80s: %s".formatted(name, e.getMessage()), e);
     }
   }
 
@@ -172,7 +184,9 @@ final class Activation {
       return List.of();
     }
     try (Stream<Path> all = Files.list(folder)) {
-      return all.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+      return all.filter(file -> file.toString().endsWith(ending) && !Files.isDirectory(file))
+          .sorted()
+          .toList();
     }
   }
 }

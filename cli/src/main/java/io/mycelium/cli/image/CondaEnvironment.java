@@ -27,13 +27,18 @@ import java.util.stream.Collectors;
 
 /** The packages of an explicit lock file, which the author's micromamba installs into one layer. */
 public final class CondaEnvironment implements ImageSource {
-  /** The field of {@code component.yaml} with the packages whose post-link scripts do not run. */
+  /** The field of {@code component.yaml} with the packages whose link scripts do not run. */
   public static final String SKIP_FIELD = "skip-post-link";
 
-  /** The field of {@code component.yaml} that asks for the variables of the activation. */
+  /** The field of {@code component.yaml} that turns the activation off. */
   public static final String ACTIVATE_FIELD = "activate";
 
-  private static final String ACTIVATED = " with activation";
+  /** That field, as a message advises it. */
+  public static final String NO_ACTIVATION = "'" + ACTIVATE_FIELD + ": false'";
+
+  /** Differs from the words of 0.4.0, whose activation could lack variables and is not reused. */
+  private static final String ACTIVATED = ", activated";
+
   private static final String SKIPPING = " with " + SKIP_FIELD + " ";
   private static final String MICROMAMBA = System.getenv().getOrDefault("MAMBA_EXE", "micromamba");
   private static final String SKIP_SCRIPTS = "--skip-run-link-scripts";
@@ -63,6 +68,7 @@ public final class CondaEnvironment implements ImageSource {
   private final String subdir;
   private final Path lock;
   private final String packages;
+  private final Optional<String> description;
 
   /**
    * The options of an environment in {@code component.yaml}.
@@ -87,13 +93,9 @@ public final class CondaEnvironment implements ImageSource {
                         "conda has no packages for %s: use one of %s"
                             .formatted(platform, new TreeSet<>(SUBDIRS.keySet()))));
     this.lock = Path.of(file.toString().replaceFirst("\\.ya?ml$", "." + subdir + ".lock"));
-    if (!lock.equals(file)) {
-      String wanted = read(file);
-      if (wanted.lines().anyMatch(line -> line.startsWith("variables:"))) {
-        notes.accept(
-            "warning: the variables of %s are not set: put them into 'env' in component.yaml"
-                .formatted(file));
-      }
+    String wanted = lock.equals(file) ? null : read(file);
+    this.description = Optional.ofNullable(wanted);
+    if (wanted != null) {
       String input = withoutLogins(String.join("\n", wanted.lines().toList()));
       String header =
           "# Solved by 'mycelium publish' for the input %s. Delete this file to solve again."
@@ -106,6 +108,16 @@ public final class CondaEnvironment implements ImageSource {
       }
     }
     this.packages = packages(read(lock));
+  }
+
+  /** The file that {@code component.yaml} names. */
+  public Path file() {
+    return file;
+  }
+
+  /** The text of that file if it is an {@code environment.yml}; empty for a lock. */
+  public Optional<String> description() {
+    return description;
   }
 
   private static String read(Path file) throws IOException {
@@ -196,9 +208,9 @@ public final class CondaEnvironment implements ImageSource {
   }
 
   /** A lock that was solved here has no logins, so the download takes those of the channels. */
-  private String packagesWithLogins() throws IOException {
+  private String packagesWithLogins() {
     String all = packages;
-    Matcher channels = URL.matcher(lock.equals(file) ? "" : read(file));
+    Matcher channels = URL.matcher(description.orElse(""));
     while (channels.find()) {
       String channel = channels.group().replaceFirst("/*$", "/");
       all = all.replace(withoutLogins(channel), channel);
@@ -299,9 +311,15 @@ public final class CondaEnvironment implements ImageSource {
   private void runScripts(
       PostLinkScripts scripts, boolean deferred, Consumer<String> status, Consumer<String> notes)
       throws IOException {
-    for (Installed each : scripts.packagesWith("pre-link")) {
-      notes.accept(
-          "warning: %s has a pre-link script, which is not supported".formatted(each.name()));
+    List<String> unsupported =
+        scripts.packagesWith("pre-link").stream()
+            .map(Installed::name)
+            .filter(name -> !skipped.contains(name))
+            .toList();
+    if (!unsupported.isEmpty()) {
+      throw new IOException(
+          "the pre-link scripts of %1$s are not supported: use an image, or if the program works without the scripts of these packages, add '%2$s: %1$s' to component.yaml"
+              .formatted(unsupported, SKIP_FIELD));
     }
     List<Installed> due =
         scripts.packagesWith("post-link").stream()

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -168,11 +169,17 @@ public final class ContainerImage implements ImageSource {
 
   @Override
   public Map<String, String> env() {
-    return env(_ -> {});
+    return env((_, _) -> {});
   }
 
-  /** {@code ENV}; {@code leftOut} receives the reason for each variable that no program may set. */
-  public Map<String, String> env(Consumer<String> leftOut) {
+  /** The variables of {@code ENV} that {@link #env} lacks, each with why no program may have it. */
+  public Map<String, String> unusableVariables() {
+    Map<String, String> reasons = new TreeMap<>();
+    var _ = env(reasons::put);
+    return reasons;
+  }
+
+  private Map<String, String> env(BiConsumer<String, String> leftOut) {
     Map<String, String> env = new TreeMap<>();
     for (String[] pair : texts("Env").map(each -> each.split("=", 2)).toList()) {
       try {
@@ -180,7 +187,7 @@ public final class ContainerImage implements ImageSource {
           env.put(pair[0], Program.checkVariable(pair[0], pair[1]));
         }
       } catch (VerificationException e) {
-        leftOut.accept(String.valueOf(e.getMessage()));
+        leftOut.accept(pair[0], String.valueOf(e.getMessage()));
       }
     }
     return env;

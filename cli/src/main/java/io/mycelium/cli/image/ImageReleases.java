@@ -121,8 +121,8 @@ public record ImageReleases(
       return program.withEnv(Activation.appliedTo(env(program), env(image), inherited));
     } catch (VerificationException e) {
       throw new RefusedException(
-          "'env' and the activation do not fit together: %s; shorten 'env', or remove '%s'"
-              .formatted(e.getMessage(), CondaEnvironment.ACTIVATE_FIELD),
+          "'env' and the activation do not fit together: %s; shorten 'env', or write %s"
+              .formatted(e.getMessage(), CondaEnvironment.NO_ACTIVATION),
           e);
     }
   }
@@ -141,8 +141,8 @@ public record ImageReleases(
     }
     return wanted.conda() && !release.image().equals(Optional.of(wanted))
         ? Optional.of(
-            "the lock's name, '%s' or '%s' has changed"
-                .formatted(CondaEnvironment.SKIP_FIELD, CondaEnvironment.ACTIVATE_FIELD))
+            "the lock's name, '%s' or the activation has changed"
+                .formatted(CondaEnvironment.SKIP_FIELD))
         : Optional.empty();
   }
 

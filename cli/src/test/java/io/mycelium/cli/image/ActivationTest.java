@@ -27,7 +27,7 @@ final class ActivationTest {
   @Test
   void scripts_runInOrderAfterTheFiles_atTheFinalPrefix_withoutTheAuthorsVariables()
       throws IOException {
-    write("etc/conda/env_vars.d/a.json", "{\"A\": \"it's $(a)\", \"MYCELIUM_TASK\": \"x\"}");
+    write("etc/conda/env_vars.d/a.json", "{\"A\": \"it's $(a)\"}");
     write("conda-meta/state", "{\"env_vars\": {\"STATE\": \"1\"}}");
     write("word", "w");
     write("etc/conda/activate.d/1.sh", "echo hello; export B=\"$A\n$(cat /opt/env/word)\"; false");
@@ -37,13 +37,35 @@ final class ActivationTest {
     Map<String, String> found = activate(Platform.HERE);
 
     assertThat(found).containsOnlyKeys("A", "B", "C", "PATH", "STATE");
-    assertThat(String.join("\n", notes)).contains("hello", "MYCELIUM_TASK");
+    assertThat(String.join("\n", notes)).contains("hello");
     assertThat(
             Activation.appliedTo(Map.of("A", "own", "PATH", "/opt/env/bin:bin"), found, Map.of()))
         .contains(
             entry("A", "own"),
             entry("C", "it's $(a)\nw"),
             entry("PATH", "/opt/env/x:/opt/env/bin:bin"));
+  }
+
+  @Test
+  void everyFileOfVariables_isRead_inTheOrderOfTheNames() throws IOException {
+    write("etc/conda/env_vars.d/a.json", "{\"A\": \"1\", \"B\": \"1\"}");
+    write("etc/conda/env_vars.d/b", "{\"B\": \"2\"}");
+    assertThat(activate(Platform.HERE)).containsOnly(entry("A", "1"), entry("B", "2"));
+
+    for (String text : List.of("C=1", "[1]")) {
+      write("etc/conda/env_vars.d/c.txt", text);
+      assertThatThrownBy(() -> activate(Platform.HERE))
+          .hasMessageContainingAll("env_vars.d/c.txt", "'activate: false'");
+    }
+  }
+
+  @Test
+  void variable_thatNoProgramMayHave_failsTheActivation() throws IOException {
+    write("etc/conda/activate.d/a.sh", "export LONG=" + "x".repeat(9_000));
+    assertThatThrownBy(() -> activate(Platform.HERE))
+        .hasMessageContainingAll("LONG", "'activate: false'");
+    write("etc/conda/env_vars.d/a.json", "{\"a.b\": \"1\"}");
+    assertThatThrownBy(() -> activate(Platform.HERE)).hasMessageContaining("a.b");
   }
 
   @Test
@@ -84,7 +106,7 @@ final class ActivationTest {
     for (int status : List.of(0, 3)) {
       write("etc/conda/activate.d/a.sh", "echo no tool; exit " + status);
       assertThatThrownBy(() -> activate(Platform.HERE))
-          .hasMessageContainingAll("status " + status, "no tool", "'activate'");
+          .hasMessageContainingAll("status " + status, "no tool", "'activate: false'");
     }
   }
 

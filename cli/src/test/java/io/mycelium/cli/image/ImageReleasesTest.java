@@ -40,6 +40,16 @@ final class ImageReleasesTest {
   }
 
   @Test
+  void environment_thatTheLastVersionPublished_isActivatedAnew() throws IOException {
+    Image wanted = release("", "a", false).image().orElseThrow();
+    Manifest plain = release("activate: false", "a", false);
+
+    assertThat(plain.image().orElseThrow().source()).isEqualTo("a.lock");
+    assertThat(ImageReleases.whyOutdated(plain, wanted).orElseThrow()).contains("activation");
+    assertThat(wanted.source()).isNotEqualTo("a.lock with activation");
+  }
+
+  @Test
   void withdrawnLayers_areRecognized_whicheverVersionPublishedThem() throws IOException {
     assertThat(WithdrawnImages.layerChunks(release("", "a", true).layout()))
         .isEqualTo(WithdrawnImages.layerChunks(release("", "a", false).layout()))

@@ -206,8 +206,7 @@ final class ImagePublishingEndToEnd {
     write(
         "second",
         "component.yaml",
-        "component: second\nconda: ../linked/a.lock\nskip-post-link: [broken]\nactivate: true\n"
-            + ECHO);
+        "component: second\nconda: ../linked/a.lock\nskip-post-link: [broken]\n" + ECHO);
     assertThat(shell(publish.replace("linked", "second")))
         .contains("linked.conda 0.1.0 has this lock")
         .doesNotContain("no cache");

@@ -67,9 +67,9 @@ mycelium run debian serve --on worker-1 --id root --timeout 120 ||
     assertThat(refused("sed -i s/numpy/numpy=99/ numpy/environment.yml; mycelium publish numpy"))
         .contains("numpy =99");
     assertThat(
-            done(
+            refused(
                 "printf 'channels: [conda-forge]\\ndependencies: [tzdata]\\nvariables: {A: b}' >numpy/environment.yml; mycelium publish numpy"))
-        .contains("put them into 'env'");
+        .contains("variables.A", "set it in 'env'");
   }
 
   @Test
