@@ -5,7 +5,7 @@ import hashlib
 import io
 from collections.abc import Mapping
 from pathlib import Path
-from typing import BinaryIO
+from typing import BinaryIO, NamedTuple
 
 from ._api import Api, route
 from ._errors import RefusedError
@@ -18,14 +18,28 @@ _MAX_GROUP_BYTES = 512 << 10
 _UNCHECKED_BYTES = 10 << 30
 
 
+class _Stamp(NamedTuple):
+    """Shows whether something has written to a file."""
+
+    size: int
+    modified_ns: int
+    inode: int
+
+    @staticmethod
+    def of(file: Path) -> "_Stamp":
+        found = file.stat()
+        return _Stamp(found.st_size, found.st_mtime_ns, found.st_ino)
+
+
 class Upload:
-    """One upload of some files, by their names."""
+    """One upload of some files, by their names. Refuses them if one changes before its end."""
 
     def __init__(self, api: Api, listener: Listener, files: Mapping[str, Path]) -> None:
         self._api = api
         self._meter = Meter(listener, "upload")
         self._files = files
-        self._total = sum(file.stat().st_size for file in files.values())
+        self._stamps = {name: _Stamp.of(file) for name, file in files.items()}
+        self._total = sum(stamp.size for stamp in self._stamps.values())
         self._done = 0
         self._group: dict[str, bytes] = {}
 
@@ -40,6 +54,8 @@ class Upload:
             self._done += stored[-1].size
         if stored:
             self._send_group()
+            for name in self._files:
+                self._require_unchanged(name)
             self._meter.report(self._done, self._done, "done", is_last=True)
         return stored
 
@@ -55,6 +71,13 @@ class Upload:
             lists.append(File.of(f"./list-{len(lists) + 1}", text))
             self._send(lists[-1], io.BytesIO(text))
         return lists
+
+    def _require_unchanged(self, name: str) -> None:
+        if name in self._files and _Stamp.of(self._files[name]) != self._stamps[name]:
+            raise RefusedError(
+                f"{self._files[name]} has changed while it was read; wait until nothing writes to"
+                " it, or give a copy"
+            )
 
     def _report(self, more: int, detail: str) -> None:
         if self._done + more < self._total:
@@ -114,10 +137,6 @@ class Upload:
                 continue
             source.seek(offset)
             part = source.read(min(CHUNK_BYTES, file.size - offset))
-            if not part:
-                raise RefusedError(
-                    f"{file.name} became shorter during the upload; upload it when nothing"
-                    " writes to it"
-                )
+            self._require_unchanged(file.name)
             target = route("files", file.digest, file.size, "parts", offset)
             state = self._api.post(target, part)["facts"]

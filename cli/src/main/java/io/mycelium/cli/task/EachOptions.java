@@ -9,6 +9,7 @@ import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.bundle.OperationArguments;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FileStamp;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.operator.RefusedException;
@@ -20,6 +21,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
@@ -28,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +123,26 @@ final class EachOptions {
                       status, files.get(index).getFileName().toString(), index, files.size()));
     }
 
+    /** The names of the items, for which no file is read. */
+    Stream<String> names() {
+      FileTransfers.Stored unread = new FileTransfers.Stored("0".repeat(64), 0);
+      return stream.apply(Collections.nCopies(files.size(), unread), _ -> {}).map(JobItem::name);
+    }
+
+    /** The items of a sheet or a list, which must stay as it is until their files are uploaded. */
+    static Items of(Path source, Supplier<Items> read) {
+      FileStamp stamp = FileStamp.of(source);
+      Items items = read.get();
+      stamp.requireUnchanged();
+      return new Items(
+          items.commonInput,
+          items.files,
+          (stored, status) -> {
+            stamp.requireUnchanged();
+            return items.stream.apply(stored, status);
+          });
+    }
+
     /** Stores the items, and returns the digests of their pages. */
     List<String> store(
         ApiClient client, List<FileTransfers.Stored> contents, Consumer<String> status) {
@@ -160,11 +183,12 @@ final class EachOptions {
 
   /** Finds and checks all items, before anything is uploaded. */
   Items read(RunInput inputs, List<String> fields) {
-    if (sheet != null) {
-      return readRows(sheet, inputs, fields);
-    }
     if (glob == null) {
-      return readLines(Objects.requireNonNull(list), inputs, fields);
+      Path source = Objects.requireNonNull(sheet == null ? list : sheet);
+      Supplier<Items> read =
+          () ->
+              sheet == null ? readLines(source, inputs, fields) : readRows(source, inputs, fields);
+      return source.toString().equals("-") ? read.get() : Items.of(source, read);
     }
     require(
         fields.stream().allMatch(field -> field.contains("=") || !Files.exists(Path.of(field))),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.distribution.TextFile;
+import io.mycelium.fleet.client.FileStamp;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,9 @@ public final class InputFile {
   public static byte[] read(Path file, boolean raw) {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
+      FileStamp stamp = FileStamp.of(file);
       bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+      stamp.requireUnchanged();
     } catch (IOException e) {
       throw new RefusedException("%s can't be read: %s".formatted(file, e), e);
     }

@@ -123,6 +123,22 @@ final class EachOptionsTest {
         .hasMessageContainingAll("line 1 of", "'a' is not a number");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--each-line", "--each-row"})
+  void listOrSheet_thatGrowsBeforeTheSubmission_isRefused(String flag, @TempDir Path folder)
+      throws IOException {
+    Path source = Files.writeString(folder.resolve("source"), "name\na\n");
+    Host host = new Host();
+    new CommandLine(host).parseArgs(flag, source.toString());
+    EachOptions.Items items =
+        host.each.read(new RunInput(_ -> new byte[0], Optional.of("")), List.of());
+    assertThat(items.names()).isNotEmpty();
+
+    Files.writeString(source, "name\na\nb\n");
+    assertThatThrownBy(() -> items.stream().apply(List.of(), _ -> {}).close())
+        .hasMessageContainingAll("source", "changed while it was read");
+  }
+
   @CommandLine.Command
   private static final class Host {
     @CommandLine.Mixin final EachOptions each = new EachOptions();

@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -134,6 +135,7 @@ public final class BundleWriter {
   static void copy(Path file, long expected, Sink sink) throws IOException {
     byte[] buffer = new byte[Math.clamp(expected, 1, BUFFER_BYTES)];
     long left = expected;
+    FileTime modified = Files.getLastModifiedTime(file);
     try (InputStream in = Files.newInputStream(file)) {
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
         left -= length;
@@ -145,6 +147,9 @@ public final class BundleWriter {
     }
     if (left != 0) {
       throw changed(file, expected, left < 0 ? "more" : Long.toString(expected - left));
+    }
+    if (!modified.equals(Files.getLastModifiedTime(file))) {
+      throw new IOException(file + " was written to: it must not change while it is bundled");
     }
   }
 

@@ -115,12 +115,14 @@ public final class FileTransfers {
     }
   }
 
-  /** The digest and size of a local file. */
+  /** The digest and size of a local file; refused if it changes meanwhile. */
   public static Stored identify(Path file, Listener listener) {
     check(file);
+    FileStamp stamp = FileStamp.of(file);
     try {
       MessageDigest digest = sha256();
       long size = hash(file, digest, listener);
+      stamp.requireUnchanged();
       return new Stored(HexFormat.of().formatHex(digest.digest()), size);
     } catch (IOException e) {
       throw unusable(file, "read", e);
@@ -141,14 +143,19 @@ public final class FileTransfers {
     return done;
   }
 
-  /** Returns when the file is on two nodes, if the fleet has two. Sends only the missing bytes. */
+  /**
+   * Returns when the file is on two nodes, if the fleet has two. Sends only the missing bytes, and
+   * refuses a file that changes meanwhile.
+   */
   public Stored upload(Path file, Listener listener) {
     check(file);
+    FileStamp stamp = FileStamp.of(file);
     requireRoom(file);
     Stored stored = identify(file, listener);
     AtomicLong reached = new AtomicLong();
     try (FileChannel in = FileChannel.open(file)) {
-      repeat(reached, new PartUpload(fleet, in, stored, reached, listener)::send);
+      repeat(reached, new PartUpload(fleet, in, stamp, stored, reached, listener)::send);
+      stamp.requireUnchanged();
       return stored;
     } catch (IOException e) {
       throw unusable(file, "read", e);
@@ -174,13 +181,17 @@ public final class FileTransfers {
   }
 
   /**
-   * Uploads many files, several at a time and the small ones in groups.
+   * Uploads many files, several at a time and the small ones in groups. Refuses them if one changes
+   * before all are uploaded.
    *
    * @param listeners gives the listener of the file with an index; called on several threads
    * @return the files in the given order
    */
   public List<Stored> uploadAll(List<Path> files, IntFunction<Listener> listeners) {
-    return new GroupedUpload(fleet, files, listeners).run();
+    List<FileStamp> stamps = files.stream().map(FileStamp::of).toList();
+    List<Stored> stored = new GroupedUpload(fleet, files, listeners).run();
+    stamps.forEach(FileStamp::requireUnchanged);
+    return stored;
   }
 
   /** The inputs for a task: these uploaded files, or lists of them if they are too many. */

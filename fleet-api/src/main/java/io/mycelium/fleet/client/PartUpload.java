@@ -31,14 +31,22 @@ final class PartUpload {
 
   private final ApiClient fleet;
   private final FileChannel in;
+  private final FileStamp stamp;
   private final Stored file;
   private final AtomicLong reached;
   private final Listener listener;
   private boolean hasSentAhead;
 
-  PartUpload(ApiClient fleet, FileChannel in, Stored file, AtomicLong reached, Listener listener) {
+  PartUpload(
+      ApiClient fleet,
+      FileChannel in,
+      FileStamp stamp,
+      Stored file,
+      AtomicLong reached,
+      Listener listener) {
     this.fleet = fleet;
     this.in = in;
+    this.stamp = stamp;
     this.file = file;
     this.reached = reached;
     this.listener = listener;
@@ -111,12 +119,12 @@ final class PartUpload {
   private Call<?, Resource> part(long offset) throws IOException {
     ByteBuffer part =
         ByteBuffer.allocate((int) Math.min(Protocol.MAX_PART_BYTES, file.sizeBytes() - offset));
-    while (part.hasRemaining()) {
-      if (in.read(part, offset + part.position()) < 0) {
-        throw new IOException(
-            "it became shorter during the upload; upload it when nothing writes to it");
-      }
+    int read = 0;
+    while (part.hasRemaining() && read >= 0) {
+      read = in.read(part, offset + part.position());
     }
+    // A job that was submitted early would start on the file as soon as its last part has arrived.
+    stamp.requireUnchanged();
     return FilesApi.UPLOAD_FILE_PART.at(file.digest(), file.sizeBytes(), offset).body(part.array());
   }
 }

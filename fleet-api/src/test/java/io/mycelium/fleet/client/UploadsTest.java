@@ -15,11 +15,13 @@ import io.mycelium.fleet.routes.FilesApi;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +88,41 @@ final class UploadsTest {
 
     assertThatThrownBy(() -> transfers.upload(file, (step, _, _) -> fail("began " + step)))
         .hasMessageContaining("needs version 0.4.0 on every node");
+  }
+
+  @Test
+  void file_thatGrowsOrIsRewrittenMeanwhile_isRefused() throws IOException {
+    URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    FileTransfers transfers = new FileTransfers(new ApiClient(node, "token"));
+    Path other = Files.writeString(temp.resolve("other"), "other");
+    Path file = temp.resolve("reads");
+
+    for (FileTransfers.Step step :
+        List.of(FileTransfers.Step.HASHING, FileTransfers.Step.UPLOADING)) {
+      assertThatThrownBy(() -> transfers.upload(file, changing(file, step, "old and more")))
+          .hasMessageContainingAll("reads", "changed while it was read");
+      assertThatThrownBy(() -> transfers.upload(file, changing(file, step, "new")))
+          .hasMessageContainingAll("reads", "changed while it was read");
+    }
+    assertThat(stored.values()).allMatch(content -> content.size() == 0);
+    FileTransfers.Listener growing = changing(file, FileTransfers.Step.UPLOADING, "old and more");
+    assertThatThrownBy(() -> transfers.uploadAll(List.of(other, file), _ -> growing))
+        .hasMessageContainingAll("reads", "changed while it was read");
+  }
+
+  /** Writes an old file, and returns a listener that changes it at a step. */
+  private static FileTransfers.Listener changing(Path file, FileTransfers.Step at, String content)
+      throws IOException {
+    Files.setLastModifiedTime(Files.writeString(file, "old"), FileTime.fromMillis(0));
+    return (step, _, _) -> {
+      try {
+        if (step == at) {
+          Files.writeString(file, content);
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    };
   }
 
   private void upload(int... sizes) throws IOException {
