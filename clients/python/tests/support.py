@@ -72,7 +72,8 @@ class FleetTest(unittest.TestCase):
 
     def tree(self, name):
         top = self.work / name
-        return {str(f.relative_to(top)): f.read_bytes() for f in top.rglob("*") if f.is_file()}
+        files = (f for f in top.rglob("*") if f.is_file() and f.name != ".mycelium-fetched")
+        return {str(f.relative_to(top)): f.read_bytes() for f in files}
 
     @contextmanager
     def raises(self, kind, code, *texts):

@@ -66,6 +66,22 @@ class FileTest(FleetTest):
             task.download(self.work / "out", overwrite=True)
         self.assertEqual(self.tree("elsewhere"), {"b": b"safe"})
 
+    def test_outputs_of_an_earlier_fetch_are_refused_kept_or_pruned(self):
+        out = self.work / "out"
+        task = self.copied({"in/a": b"a"})
+        job = self.fleet.map_files("probe", "copy", [self.write("item", "x")])
+        task.download(out)
+
+        with self.raises(RefusedError, "exists", "in/a", "prune=True", "keep_others=True"):
+            job.download(out, overwrite=True, timeout=LIMIT)
+        job.download(out, keep_others=True)
+        with self.raises(RefusedError, "exists", "item/item"):
+            task.download(out)
+        task.download(out, prune=True)
+        self.assertEqual(self.tree("out"), {"in/a": b"a"})
+        job.download(out, prune=True)
+        self.assertFalse((out / "in").exists())
+
     def test_names_that_leave_the_folder_are_refused(self):
         job = self.fleet.map_files("probe", "copy", [self.write("in/item", "x")])
         [(_, task)] = job.as_completed(LIMIT)

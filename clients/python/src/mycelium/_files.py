@@ -1,8 +1,10 @@
 """Files of the fleet's store, and the rules for their names."""
 
 import hashlib
+import os
 import re
 from collections.abc import Collection
+from pathlib import Path
 from typing import NamedTuple
 
 from ._credentials import Json
@@ -53,6 +55,19 @@ def check_names(names: Collection[str]) -> None:
         while name := name.rpartition("/")[0]:
             if name in seen:
                 raise _refusal(name, "is also the name of a folder")
+
+
+def is_storable(name: str) -> bool:
+    """Windows reads a colon as a drive, and drops the dots and spaces that end a name."""
+    return os.name != "nt" or not any(":" in p or p[-1] in ". " for p in name.split("/"))
+
+
+def digest_of(path: Path) -> str:
+    digest = hashlib.sha256()
+    with path.open("rb") as source:
+        while chunk := source.read(CHUNK_BYTES):
+            digest.update(chunk)
+    return digest.hexdigest()
 
 
 def _refusal(name: str, why: str) -> RefusedError:

@@ -1,14 +1,14 @@
 """Writes outputs into a local folder. No link below that folder is followed."""
 
-import hashlib
 import os
 import uuid
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
+from . import _record
 from ._errors import RefusedError
-from ._files import CHUNK_BYTES, File, check_names
+from ._files import File, check_names, digest_of, is_storable
 
 
 @dataclass(frozen=True)
@@ -29,8 +29,8 @@ class Folder:
         check_names(names)
         check_names(items)
         for name in [*names, *items]:
-            # Windows reads a colon as a drive, and drops the dots and spaces that end a name.
-            if os.name == "nt" and any(":" in p or p[-1] in ". " for p in name.split("/")):
+            _record.require_other_name(name)
+            if not is_storable(name):
                 raise RefusedError(f"Windows can't store the output {name!r}; rename it")
         return [file for file in files if self._lacks(file)]
 
@@ -58,21 +58,15 @@ class Folder:
         try:
             with draft.open("xb") as out:
                 out.writelines(content)
-            if not self.overwrite and os.path.lexists(target) and not _holds(target, file):
-                raise _other_content(target)
-            draft.replace(target)
+            if self._lacks(file):
+                draft.replace(target)
+                _record.add(self.root, target, file.digest)
         finally:
             draft.unlink(missing_ok=True)
 
 
 def _holds(path: Path, file: File) -> bool:
-    if path.stat().st_size != file.size:
-        return False
-    digest = hashlib.sha256()
-    with path.open("rb") as source:
-        while chunk := source.read(CHUNK_BYTES):
-            digest.update(chunk)
-    return digest.hexdigest() == file.digest
+    return path.stat().st_size == file.size and digest_of(path) == file.digest
 
 
 def _in_the_way(path: Path, why: str) -> RefusedError:

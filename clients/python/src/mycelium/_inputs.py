@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from pathlib import Path
 
+from . import _record
 from ._errors import RefusedError
 from ._files import MAX_FILES, check_names
 
@@ -122,7 +123,8 @@ def _walk(path: Path, above: frozenset[Path], *, with_empty: bool = False) -> It
         raise _loop(path)
     else:
         for child in path.iterdir():
-            yield from _walk(child, above | {real}, with_empty=with_empty)
+            if child.name != _record.NAME:
+                yield from _walk(child, above | {real}, with_empty=with_empty)
 
 
 def _checked(files: dict[str, Path]) -> dict[str, Path]:

@@ -9,6 +9,7 @@ from typing import Any
 from ._api import LOG, Api, concerning, route
 from ._credentials import Json
 from ._deadline import Deadline
+from ._earlier import EarlierOutputs
 from ._errors import FailedError, RefusedError, WaitTimeoutError
 from ._folder import Folder
 from ._inputs import StrPath, local_path
@@ -75,15 +76,24 @@ class Job:
             yield from self.tasks("failed").items()
 
     def download(
-        self, folder: StrPath, *, overwrite: bool = False, timeout: float | None = None
+        self,
+        folder: StrPath,
+        *,
+        overwrite: bool = False,
+        prune: bool = False,
+        keep_others: bool = False,
+        timeout: float | None = None,
     ) -> list[Path]:
         """Fetches each item's outputs as it succeeds, and returns the paths in the items' order.
 
         An item gets a folder of its name, with its result as `stdout`, by the rules of
         `Task.download`. One that fails or is refused raises only after all others are there.
         """
+        earlier = EarlierOutputs(local_path(folder), prune, keep_others)
         with concerning("job", self.id):
-            return self._save(Folder(local_path(folder), overwrite), timeout)
+            paths = self._save(Folder(earlier.root, overwrite), timeout)
+            earlier.settle(paths, is_whole=True)
+            return paths
 
     def _save(self, root: Folder, timeout: float | None) -> list[Path]:
         root.root.mkdir(parents=True, exist_ok=True)

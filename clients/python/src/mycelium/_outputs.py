@@ -11,7 +11,7 @@ from ._api import LOG, Api, route
 from ._connections import Request
 from ._credentials import Json
 from ._errors import RefusedError
-from ._files import CHUNK_BYTES, MAX_FILES, MAX_GROUPED_BYTES, File
+from ._files import CHUNK_BYTES, MAX_FILES, MAX_GROUPED_BYTES, File, check_names
 from ._folder import Folder
 from ._progress import Listener, Meter
 
@@ -58,6 +58,11 @@ class Outputs:
         if _STDOUT in named and named[_STDOUT].size > _MAX_RESULT_BYTES:
             return self._read(named[_STDOUT])
         return self._result
+
+    def paths(self, folder: Folder) -> list[Path]:
+        """Where the output files belong."""
+        check_names([file.name for file in self._files])
+        return [folder.path(file) for file in self._files]
 
     def save(self, folder: Folder, arrived: Iterable[str] = ()) -> list[Path]:
         """Downloads the files that the folder lacks, unless they have arrived in base64.

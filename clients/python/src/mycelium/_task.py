@@ -8,6 +8,7 @@ from typing import Any
 from ._api import LOG, Api, concerning, route
 from ._credentials import Json
 from ._deadline import Deadline
+from ._earlier import EarlierOutputs
 from ._errors import FailedError, RefusedError, WaitTimeoutError
 from ._folder import Folder
 from ._inputs import StrPath, local_path
@@ -69,6 +70,8 @@ class Task:
         folder: StrPath,
         *,
         overwrite: bool = False,
+        prune: bool = False,
+        keep_others: bool = False,
         partial: bool = False,
         timeout: float | None = None,
     ) -> list[Path]:
@@ -78,11 +81,20 @@ class Task:
         the way, or without `overwrite` a file with other content. Raises FailedError unless the
         task has succeeded; with `partial`, it fetches whatever such a task has left instead.
         A failed pipeline leaves nothing; see `download_steps`.
+
+        Outputs of an earlier fetch that are no part of this result are refused. `prune` deletes
+        those that are unchanged, once a whole result has arrived, and `keep_others` leaves them.
         """
         folder = local_path(folder)
+        earlier = EarlierOutputs(folder, prune, keep_others)
         folder.mkdir(parents=True, exist_ok=True)
         with concerning("task", self.id):
-            return self._outputs(timeout, partial=partial).save(Folder(folder, overwrite))
+            outputs, into = self._outputs(timeout, partial=partial), Folder(folder, overwrite)
+            is_whole = self._success is not None
+            earlier.require_none(outputs.paths(into), is_whole=is_whole)
+            paths = outputs.save(into)
+            earlier.settle(paths, is_whole=is_whole)
+            return paths
 
     def logs(
         self, *, follow: bool = False, tail: int | None = None, attempt: int | None = None
@@ -128,6 +140,8 @@ class Task:
         steps: str | Iterable[str] = (),
         *,
         overwrite: bool = False,
+        prune: bool = False,
+        keep_others: bool = False,
         partial: bool = False,
         timeout: float | None = None,
     ) -> list[Path]:
@@ -137,6 +151,7 @@ class Task:
         have instead. Files are written as by `download`.
         """
         folder = local_path(folder)
+        earlier = EarlierOutputs(folder, prune, keep_others)
         folder.mkdir(parents=True, exist_ok=True)
         with concerning("task", self.id):
             self._require_success(timeout, unless=partial)
@@ -153,6 +168,7 @@ class Task:
                 meter.report(done, total, name, is_last=done == total)
             if lacking := [name for name, step in chosen.items() if step["state"] != "succeeded"]:
                 LOG.warning("task %s: these steps are incomplete: %s", self.id, ", ".join(lacking))
+            earlier.settle(paths, is_whole=self._success is not None)
             return paths
 
     def warnings(self) -> list[str]:

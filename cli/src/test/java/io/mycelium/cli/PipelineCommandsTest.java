@@ -181,6 +181,7 @@ final class PipelineCommandsTest {
     assertThat(run("task output r --output-dir TEMP/out").said()).contains("--all-steps");
 
     Files.writeString(Files.createDirectories(temp.resolve("out/align/b")).resolve("old"), "");
+    Files.writeString(temp.resolve("out/.mycelium-fetched"), "-  align/b/old\n");
     ScriptedNode.Ran fetched = run("task output r --all-steps --output-dir TEMP/out");
 
     assertThat(fetched.code()).isOne();
@@ -190,6 +191,23 @@ final class PipelineCommandsTest {
     assertThat(temp.resolve("out/index/stdout")).hasContent("of i");
     assertThat(temp.resolve("out/align/a/stdout")).hasContent("of a1");
     assertThat(temp.resolve("out/align/x/c/stdout")).hasContent("of c1");
+  }
+
+  @Test
+  void runAndSteps_besideEarlierOutputs_failUnlessTheyArePruned() {
+    addRun("r");
+    addSteps();
+    assertThat(run("task output r --step align --output-dir TEMP/out").code()).isZero();
+    assertThat(run("task output r --step index --output-dir TEMP/out").said())
+        .contains("align/a/stdout", "task output r --step index --output-dir", "--prune");
+
+    ScriptedNode.Ran refused = run("pipelines run TEMP/p.yaml --id r --output-dir TEMP/out");
+    assertThat(refused.code()).isOne();
+    assertThat(refused.said()).contains("index/stdout", "task output r --output-dir", "--prune");
+    assertThat(run("pipelines follow r --output-dir TEMP/out --keep-others").code()).isZero();
+    assertThat(run("pipelines run TEMP/p.yaml --id r --output-dir TEMP/out --prune").code())
+        .isZero();
+    assertThat(temp.resolve("out")).isEmptyDirectory();
   }
 
   @Test

@@ -98,16 +98,16 @@ final class ResultsTest {
 
   @Test
   void jobOutput_namesMissingItemsOtherFilesAndVersions() throws IOException {
+    job("1.0.1", "1.0.1", "1.0.1");
+    var _ = said(0, "job output j --output-dir " + temp);
     job("1.0.0", "1.0.2", "failed", "running", "waiting", "1.0.1");
     answers.put("/v1/tasks/f", resource("f", Map.of("state", "succeeded", "content", "erased")));
-    Path old = Files.createDirectory(temp.resolve("c")).resolve("stdout");
-    Files.writeString(old, "old");
 
     assertThat(said(1, "job output j --output-dir " + temp))
         .contains("1 failed: c", "1 running: d", "1 not started: e", "f: its task was erased")
         .contains("app@1.0.0 (1 item)", "app@1.0.2 (1 item, yanked)", "1.0.1 is newer")
-        .contains("earlier run", ": c/stdout\n", "job output j");
-    assertThat(old).hasContent("old");
+        .contains("earlier fetch", ": c/stdout\n", "job output j");
+    assertThat(temp.resolve("c/stdout")).exists();
     assertThat(temp.resolve("a/stdout")).hasContent("new");
   }
 
@@ -261,9 +261,7 @@ final class ResultsTest {
   @Test
   void namedTask_saysThatNothingRan_andRefusesTheResultOfAnOlderVersion() throws IOException {
     task("t", "succeeded", "1.0.1");
-    Files.writeString(temp.resolve("stale"), "old");
-    assertThat(said(0, "run app main --id t --output-dir " + temp))
-        .contains("nothing ran", "earlier run", "stale");
+    assertThat(said(0, "run app main --id t --output-dir " + temp)).contains("nothing ran");
 
     task("t", "succeeded", "1.0.0");
     assertThat(said(1, "run app main --id t")).contains("1.0.1 is newer", "another --id");

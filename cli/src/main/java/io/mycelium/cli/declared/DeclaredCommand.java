@@ -152,7 +152,7 @@ final class DeclaredCommand extends FleetCommand {
           case NODE -> fleet.nodeId(given.toString());
           case TEXT_FILE -> text((Path) given);
           case FILE -> given.toString();
-          case OUTPUT_FOLDER -> StepReport.created((Path) given);
+          case OUTPUT_FOLDER -> StepReport.created((Path) given, line());
           case INPUT_FILES, COMPONENT_FOLDERS ->
               Stream.of((Path[]) given).map(Path::toString).toList();
           case NEW_FILE -> requireNew((Path) given);

@@ -22,15 +22,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options of a new task that upload its input files and fetch its outputs. */
 final class FileOptions {
-  /** The help of {@code --overwrite}. */
-  static final String OVERWRITE = "Replaces files in the output folder that have other content.";
-
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -47,11 +45,14 @@ final class FileOptions {
       description = "Waits for the task, and fetches its output files into this folder.")
   private @Nullable Path folder;
 
-  @Option(names = "--overwrite", description = OVERWRITE)
-  private boolean overwrite;
+  @Mixin private final FetchOptions fetching = new FetchOptions();
 
   Optional<OutputFolder> outputFolder() {
-    return Optional.ofNullable(folder).map(root -> new OutputFolder(root, overwrite));
+    if (folder == null) {
+      fetching.requireNoRule(spec.commandLine());
+      return Optional.empty();
+    }
+    return Optional.of(fetching.into(folder, spec.commandLine()));
   }
 
   boolean wantsOutputs() {
@@ -61,9 +62,7 @@ final class FileOptions {
   /** Checks the inputs and the output folder, uploads the inputs, and adds them to the task. */
   TaskSubmission upload(ApiClient client, TaskSubmission task) {
     LocalInputs inputs = LocalInputs.of(paths);
-    if (folder != null) {
-      new OutputFolder(folder, overwrite).create();
-    }
+    outputFolder().ifPresent(OutputFolder::create);
     return paths.isEmpty()
         ? task
         : task.withFiles(inputs.upload(client, spec.commandLine().getErr()));
@@ -81,8 +80,7 @@ final class FileOptions {
     made.sentence().filter(_ -> folder != null || made.isOutdated()).ifPresent(err::println);
     incomplete(task).ifPresent(err::println);
     if (folder != null) {
-      err.println(
-          TerminalText.line(fetch(client, fleet, task, new OutputFolder(folder, overwrite), err)));
+      err.println(TerminalText.line(fetch(client, fleet, task, outputFolder().orElseThrow(), err)));
     } else if (hasFiles && !task.outputs().isEmpty()) {
       err.println(notFetched(task, fleet));
     }
@@ -105,22 +103,28 @@ final class FileOptions {
                 listed(task.outputs()), FleetOptions.word(task.id().value()), fleet.asOptions()));
   }
 
-  /** Fetches a task's outputs, names the other files in the folder, and returns a sentence. */
+  /** Fetches a task's outputs, applies the rule for earlier ones, and returns a sentence. */
   static String fetch(
       ApiClient client, FleetOptions fleet, Task task, OutputFolder into, PrintWriter err) {
     FileTransfers transfers = new FileTransfers(client).of(task.id());
     List<NamedFile> outputs = transfers.expand(task.outputs());
+    Set<String> names = outputs.stream().map(NamedFile::name).collect(Collectors.toSet());
+    EarlierOutputs earlier = new EarlierOutputs(into, command(task), fleet);
+    if (task.hasSucceeded()) {
+      earlier.requireNone(names, () -> into.hasClash(outputs));
+    }
     String done =
         outputs.isEmpty()
             ? "Task %s has no output files.".formatted(task.id())
             : continuable(task, into, fleet, err, () -> download(transfers, outputs, into, err));
-    if (!into.isCurrent()) {
-      Set<String> names = outputs.stream().map(NamedFile::name).collect(Collectors.toSet());
-      OtherFiles.notice(into.root(), names).map(TerminalText::line).ifPresent(err::println);
-    }
+    earlier.settle(names, task.hasSucceeded(), err);
     return task.hasSucceeded() || task.outputs().isEmpty()
         ? done
         : done + "; the task has not succeeded, so its files may be partial";
+  }
+
+  private static String command(Task task) {
+    return "task output " + FleetOptions.word(task.id().value());
   }
 
   /** Runs a download, and names the command that continues it if it ends early. */
@@ -130,7 +134,7 @@ final class FileOptions {
       FleetOptions fleet,
       PrintWriter err,
       Supplier<String> download) {
-    String command = "task output " + FleetOptions.word(task.id().value());
+    String command = command(task);
     try {
       return Unfinished.fetch(into, command, fleet).onExit(err, download);
     } catch (RefusedException e) {

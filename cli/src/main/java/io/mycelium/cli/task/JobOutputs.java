@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 
 /**
  * One fetch of the outputs of a job's succeeded items, each into a folder with the item's name.
- * Reports the missing items, the other files in the folder, and the versions that made the results.
+ * Reports the missing items, and the versions that made the results.
  */
 final class JobOutputs {
   private static final String NOT_FETCHED = "not fetched";
@@ -97,17 +97,17 @@ final class JobOutputs {
     missing.forEach(
         (why, names) ->
             notices.add(
-                "Missing, %d %s: %s".formatted(names.size(), why, OtherFiles.listed(names))));
+                "Missing, %d %s: %s".formatted(names.size(), why, EarlierOutputs.listed(names))));
     if (lost > 0) {
       notices.add(
           "No node has the outputs of %d of these, and 'job retry' skips what has succeeded: run the job again under a new name."
               .formatted(lost));
     }
     killed().ifPresent(notices::add);
-    OtherFiles.notice(folder.root(), files).ifPresent(notices::add);
     ResultVersions.of(releases, client, "*").sentence().ifPresent(notices::add);
     notices.forEach(notice -> err.println(TerminalText.line(notice)));
     Warnings.print(job.warnings(), err);
+    new EarlierOutputs(folder, command, fleet).settle(files, missing.isEmpty(), err);
     if (missing.containsKey("running")) {
       Unfinished.job(job.job(), fleet, folder).print(err);
     } else if (refused > lost + erased) {
@@ -139,7 +139,7 @@ final class JobOutputs {
                 .formatted(
                     items.size(),
                     items.size() == 1 ? "item" : "items",
-                    OtherFiles.listed(items),
+                    EarlierOutputs.listed(items),
                     KilledMarker.WARNING));
   }
 

@@ -78,15 +78,17 @@ public final class JobVerbsCommand extends CommandGroup {
               required = true,
               description = "Gets a folder for each item.")
           Path folder,
-      @Option(names = "--overwrite", description = FileOptions.OVERWRITE) boolean overwrite,
+      @Mixin FetchOptions fetching,
       @Option(names = "--wait", description = "Waits for the job's end first.") boolean wait) {
     JobReport report = new JobReport(verb);
-    OutputFolder into = new OutputFolder(folder, overwrite);
+    OutputFolder into = fetching.into(folder, verb.line());
     JobFacts now = report.jobs().status(name);
     if ("erased".equals(now.content())) {
       throw new RefusedException("job %s was erased, and with it its outputs".formatted(name));
     }
     into.create();
+    EarlierOutputs.requireNone(
+        into, () -> report.jobs().items(name, "").map(JobsApi.JobItemFacts::item));
     JobOutputs outputs = new JobOutputs(new FleetClient(verb.fleet.client()), verb.fleet, into);
     JobFacts job = wait ? report.ended(now, JobReport.NO_LIMIT, outputs) : now;
     JobOutputs.Fetched fetched = outputs.fetch(job, err());

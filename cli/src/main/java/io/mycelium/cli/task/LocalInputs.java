@@ -39,7 +39,8 @@ public record LocalInputs(SortedMap<String, Path> files) {
 
   /**
    * Checks these files and folders without reading them. A file keeps its last name, and the files
-   * of a folder their paths from that folder's name on. Links are followed.
+   * of a folder their paths from that folder's name on. Links are followed, and the records of
+   * fetches are left out.
    */
   static LocalInputs of(List<Path> paths) {
     SortedMap<String, Path> files = new TreeMap<>();
@@ -68,7 +69,11 @@ public record LocalInputs(SortedMap<String, Path> files) {
     List<Path> found;
     try (Stream<Path> all =
         Files.find(
-            path, Integer.MAX_VALUE, (_, is) -> !is.isDirectory(), FileVisitOption.FOLLOW_LINKS)) {
+            path,
+            Integer.MAX_VALUE,
+            (file, is) ->
+                !is.isDirectory() && (file.equals(path) || !file.endsWith(FetchRecord.NAME)),
+            FileVisitOption.FOLLOW_LINKS)) {
       found = all.limit(FileLists.MAX_FILES + 1L).toList();
     }
     if (found.isEmpty()) {

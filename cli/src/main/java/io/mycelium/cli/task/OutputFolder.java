@@ -24,13 +24,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local folder that receives the outputs of a task. No link below it is followed.
  *
  * @param overwrite whether a file with other content is replaced
+ * @param record lists the files that are written; null for a folder that the user has not named
  */
-record OutputFolder(Path root, boolean overwrite) {
+record OutputFolder(
+    Path root, boolean overwrite, EarlierOutputs.Rule rule, @Nullable FetchRecord record) {
+  /** A folder without a record. */
+  OutputFolder(Path root, boolean overwrite) {
+    this(root, overwrite, EarlierOutputs.Rule.REFUSE, null);
+  }
+
+  OutputFolder overwriting() {
+    return new OutputFolder(root, true, rule, record);
+  }
+
+  OutputFolder with(EarlierOutputs.Rule other) {
+    return new OutputFolder(root, overwrite, other, record);
+  }
+
   /** The cause of a refusal that {@code --overwrite} avoids. */
   private static final class OtherContentException extends Exception {
     @Serial private static final long serialVersionUID = 1L;
@@ -54,12 +70,30 @@ record OutputFolder(Path root, boolean overwrite) {
   String asOptions() {
     return " --output-dir "
         + FleetOptions.word(root.toString())
-        + (overwrite ? " --overwrite" : "");
+        + (overwrite ? " --overwrite" : "")
+        + rule.flag;
   }
 
-  /** Whether this is the current folder, which holds the user's own files. */
-  boolean isCurrent() {
-    return root.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
+  /** Whether one of these outputs can be fetched only with {@code --overwrite}. */
+  boolean hasClash(List<NamedFile> outputs) {
+    try {
+      check(outputs);
+      outputs.forEach(
+          file -> {
+            var _ = needs(file, FileTransfers.Listener.NONE);
+          });
+      return false;
+    } catch (RefusedException e) {
+      return isClash(e);
+    }
+  }
+
+  private static void check(List<NamedFile> outputs) {
+    try {
+      FileLists.check(outputs.stream().map(NamedFile::name).toList());
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException("an output can't be stored here: " + e.getMessage(), e);
+    }
   }
 
   /** Whether the folder has nothing, or does not exist. */
@@ -90,7 +124,7 @@ record OutputFolder(Path root, boolean overwrite) {
       FileTransfers transfers,
       Consumer<String> status) {
     try {
-      FileLists.check(outputs.stream().map(NamedFile::name).toList());
+      check(outputs);
       create();
       List<NamedFile> missing = new ArrayList<>();
       for (int i = 0; i < outputs.size(); i++) {
@@ -152,6 +186,7 @@ record OutputFolder(Path root, boolean overwrite) {
     } catch (IllegalArgumentException e) {
       throw new RefusedException("an output can't be stored here: " + e.getMessage(), e);
     }
+    FetchRecord.requireOtherName(item);
     Path folder = root;
     for (Path part : Path.of(item)) {
       folder = folder.resolve(part);
@@ -159,7 +194,7 @@ record OutputFolder(Path root, boolean overwrite) {
         throw inTheWay(folder, "is a link, but the item '%s' needs a folder there".formatted(item));
       }
     }
-    return new OutputFolder(folder, overwrite);
+    return new OutputFolder(folder, overwrite, rule, record);
   }
 
   /**
@@ -190,12 +225,16 @@ record OutputFolder(Path root, boolean overwrite) {
       } else {
         Files.move(draft, target);
       }
+      written(target, file);
     } catch (IOException e) {
       throw Refusals.cannotBe("written", target, e);
     }
   }
 
   private boolean needs(NamedFile file, FileTransfers.Listener listener) {
+    if (record != null) {
+      FetchRecord.requireOtherName(file.name());
+    }
     Path target = root;
     for (Path part : Path.of(file.name())) {
       if (!target.equals(root)
@@ -241,6 +280,13 @@ record OutputFolder(Path root, boolean overwrite) {
         overwrite
             ? transfers.download(file.digest(), target, listener)
             : transfers.downloadNew(file.digest(), target, listener);
+    written(target, file);
+  }
+
+  private void written(Path target, NamedFile file) {
+    if (record != null) {
+      record.add(target, file.digest());
+    }
   }
 
   private static void createFolder(Path folder) {

@@ -177,10 +177,13 @@ public final class RunCommand extends FleetCommand {
     String name = JobReport.name(job);
     ApiClient client = fleet.client();
     EachOptions.Items items = each.read(inputs(client), fields);
+    OutputFolder folder = files.outputFolder().orElse(null);
+    if (folder != null) {
+      EarlierOutputs.requireNone(folder, items::names);
+    }
     TaskSubmission task = files.upload(client, task(items.commonInput()));
 
     JobReport report = new JobReport(this);
-    OutputFolder folder = files.outputFolder().orElse(null);
     Optional<JobFacts> earlier =
         job == null ? Optional.empty() : EarlierWork.find(() -> report.jobs().status(name));
     TaskTemplate template = TaskTemplate.of(task);

@@ -53,7 +53,7 @@ public final class StepOutputs {
         : "";
   }
 
-  /** Fetches these steps, and names the incomplete ones and the other files in the folder. */
+  /** Fetches these steps, and names the incomplete ones. */
   Fetched fetch(TaskId run, List<StepFacts> steps) {
     StepItems items = new StepItems(client, run);
     for (StepFacts step : steps) {
@@ -69,13 +69,15 @@ public final class StepOutputs {
                         count == 0 ? "which has not run" : "which may lack further items"));
       }
     }
-    if (!folder.isCurrent()) {
-      OtherFiles.notice(folder.root(), files).ifPresent(this::note);
-    }
     return new Fetched(
         "Fetched the outputs of %d %s into %s"
             .formatted(fetched, fetched == 1 ? "item" : "items", folder.root()),
         refused);
+  }
+
+  /** The paths of the fetched files. */
+  Set<String> files() {
+    return files;
   }
 
   /** Returns the number of fetched items. */

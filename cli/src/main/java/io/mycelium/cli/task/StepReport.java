@@ -34,8 +34,8 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
   private static final int MAX_FAILURES = 10;
 
   /** Creates an output folder before any work starts, and returns its name. */
-  public static String created(Path folder) {
-    new OutputFolder(folder, false).create();
+  public static String created(Path folder, CommandLine command) {
+    FetchOptions.of(command.getParseResult()).into(folder, command).create();
     return folder.toString();
   }
 
@@ -69,7 +69,7 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
   }
 
   private OutputFolder into(Path folder) {
-    return new OutputFolder(folder, command.getParseResult().hasMatchedOption("--overwrite"));
+    return FetchOptions.of(command.getParseResult()).into(folder, command);
   }
 
   private Task await(FleetClient client, TaskId id, Duration limit) {

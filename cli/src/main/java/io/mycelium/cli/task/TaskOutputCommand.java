@@ -43,10 +43,9 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
       names = "--output-dir",
       paramLabel = "DIR",
       description = "The folder for the files (default: the current one).")
-  private Path folder = Path.of(".");
+  private @Nullable Path folder;
 
-  @Option(names = "--overwrite", description = FileOptions.OVERWRITE)
-  private boolean overwrite;
+  @Mixin private final FetchOptions fetching = new FetchOptions();
 
   @Option(
       names = "--result",
@@ -81,9 +80,12 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
   @Override
   public Integer call() {
     checkOptions();
+    OutputFolder into =
+        folder == null
+            ? new OutputFolder(Path.of("."), fetching.overwrites())
+            : fetching.into(folder, line());
     ApiClient client = fleet.client();
     Task task = find(client);
-    OutputFolder into = new OutputFolder(folder, overwrite);
     if (!task.hasEnded() && (attempt == null || attempt >= lastAttempt(task))) {
       Unfinished unfinished =
           stdout
@@ -162,9 +164,12 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     List<StepFacts> chosen = new StepItems(tasks, run.id()).steps(steps);
     WarningPrinter.print(run, err());
     into.create();
+    StepOutputs outputs = new StepOutputs(tasks, into, err());
     StepOutputs.Fetched fetched =
         Unfinished.fetch(into, ofSteps(run), fleet)
-            .during(err(), () -> new StepOutputs(tasks, into, err()).fetch(run.id(), chosen));
+            .during(err(), () -> outputs.fetch(run.id(), chosen));
+    new EarlierOutputs(into, ofSteps(run), fleet)
+        .settle(outputs.files(), run.hasSucceeded() && fetched.refused() == 0, err());
     done(run.json(), fetched.sentence());
     if (!run.hasSucceeded()) {
       throw new RefusedException(
@@ -175,11 +180,16 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
   }
 
   private void checkOptions() {
+    if (folder == null) {
+      fetching.requireNoRule(line());
+    }
     if ((allSteps && !steps.isEmpty()) || (wantsSteps() && (result || stdout))) {
       throw usage("give only one of --all-steps, --step, --result and --stdout");
     }
     if ((result || stdout)
-        && (output.isForPrograms() || overwrite || !folder.equals(Path.of(".")))) {
+        && (output.isForPrograms()
+            || fetching.overwrites()
+            || (folder != null && !folder.equals(Path.of("."))))) {
       throw usage(
           "%s prints the bytes alone; leave out -o, --output-dir and --overwrite, and add >FILE"
               .formatted(result ? "--result" : "--stdout"));

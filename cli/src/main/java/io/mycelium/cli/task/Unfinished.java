@@ -86,7 +86,7 @@ public final class Unfinished {
             .formatted(
                 clash ? ", and replace the files with other content" : "",
                 command,
-                new OutputFolder(folder.root(), folder.overwrite() || clash).asOptions(),
+                (clash ? folder.overwriting() : folder).asOptions(),
                 fleet.asOptions()));
   }
 

@@ -72,8 +72,8 @@ public record Step(String when, Action action, String hint) {
 
   /**
    * Fetches the outputs of the task of the last step {@code progress} into the folder that an
-   * option names, if the user has given it. Only the user's flag {@code --overwrite} replaces
-   * files.
+   * option names, if the user has given it. Only the user's flags {@code --overwrite} and {@code
+   * --prune} replace and delete files.
    */
   public record Fetch(String option) implements Action {}
 

@@ -309,11 +309,11 @@ final class JobsEndToEnd {
         .extracting(ScheduleRunFacts::state)
         .contains("succeeded")
         .doesNotContain("failed", "skipped");
-    done("job output brief --output-dir WORK/copies");
-    assertThat(work.resolve("copies/main.sh/copy"))
+    done("job output brief --output-dir WORK/brief");
+    assertThat(work.resolve("brief/main.sh/copy"))
         .hasSameTextualContentAs(work.resolve("nap/main.sh"));
-    Files.writeString(work.resolve("copies/component.yaml/copy"), "edited");
-    assertThat(refused("job output brief --output-dir WORK/copies"))
+    Files.writeString(work.resolve("brief/component.yaml/copy"), "edited");
+    assertThat(refused("job output brief --output-dir WORK/brief"))
         .contains("--overwrite", "1 not fetched: component.yaml", "only 1 of 2 items");
     done("job cancel held");
     done("audit verify");

@@ -194,7 +194,7 @@ final class WorkersEndToEnd {
         .hasSize(large.length() + 9)
         .startsWith(large);
     assertThat(verbs.done("task", "logs", task)).contains("copying");
-    verbs.done("job", "output", "batched", "--output-dir", out.toString());
+    verbs.done("job", "output", "batched", "--output-dir", out.toString(), "--keep-others");
     assertThat(out.resolve("line-2/out.txt")).hasContent("for all swordfish");
     assertThat(verbs.done("task", "logs", "job.batched.2")).containsOnlyOnce("copying");
     two().verbs().done("up", "--detach");
