@@ -101,6 +101,7 @@ final class Runner {
     List<Entry> inputs = fleet.expand(fleet.ask(Steps::inputs));
     upstream = new Upstream(List.of(new Source.Batch("", inputs)), steps);
     checkInputs();
+    announceReruns();
     record(false);
     try {
       boolean busy = true;
@@ -135,6 +136,15 @@ final class Runner {
     }
   }
 
+  /** The next run then repeats these steps, even if this one ends before it has reached them. */
+  private void announceReruns() {
+    for (StepRun step : steps.values()) {
+      if (step.work().rerun() && !dryRun) {
+        var _ = fleet.ask((port, run) -> port.start(run, step.work(), List.of(), false));
+      }
+    }
+  }
+
   /** Finds the faults that the input files show before any task starts. */
   private void checkInputs() {
     Predicate<Source> isInput = source -> source.step().equals(Source.INPUT);
@@ -161,7 +171,6 @@ final class Runner {
       if (!dryRun) {
         StepChanges.warning(step, fleet).ifPresent(warnings::add);
       }
-      step.earlier.warning(name).ifPresent(warnings::add);
       if (!step.killed.isEmpty()) {
         warnings.add(
             new Warnings.Warning(

@@ -47,9 +47,6 @@ final class StepRun {
   /** The tasks whose outputs may be incomplete. */
   final List<String> killed = new ArrayList<>();
 
-  /** The results that it has taken from earlier runs. */
-  final ReusedResults earlier = new ReusedResults();
-
   private final List<Steps.ItemState> unrecorded = new ArrayList<>();
   private @Nullable Map<String, Entry> shared;
   private List<Entry> packed = List.of();
@@ -139,7 +136,6 @@ final class StepRun {
                 .map(file -> file.named(Source.STDOUT))
                 .findFirst()
                 .orElse(null);
-    earlier.add(item, end);
     outputs.add(new Source.Batch(item, without(files, KILLED), printed));
     if (each != null) {
       each.succeeded(item);
