@@ -45,6 +45,7 @@ public final class TaskSearch {
 
   private final EntityClient asking;
   private final StoredTasks stored;
+  private final UnfinishedReruns reruns;
   private final ComponentRegistry registry;
   private final Function<StoredTask, Optional<String>> whyGone;
   private volatile @Nullable RanReleases releases;
@@ -60,6 +61,7 @@ public final class TaskSearch {
       Function<StoredTask, Optional<String>> whyGone) {
     this.asking = new EntityClient(entities, journal);
     this.stored = new StoredTasks(journal);
+    this.reruns = new UnfinishedReruns(journal);
     this.registry = registry;
     this.whyGone = whyGone;
   }
@@ -215,6 +217,9 @@ public final class TaskSearch {
       asked.forEach((id, key) -> Objects.requireNonNull(tasks.get(key)).add(found.get(id)));
       open = List.copyOf(asked.values());
     }
+    if (tasks.values().stream().anyMatch(known -> !known.isEmpty())) {
+      reruns.refresh();
+    }
     return keys.stream().map(tasks::get).toList();
   }
 
@@ -242,8 +247,17 @@ public final class TaskSearch {
   private String objection(
       Asker asker, StoredTask task, boolean own, Function<StoredTask, Optional<String>> whyGone) {
     return ReuseDecisions.objection(task, asker.recipe(), own, releases(), asker.settings())
+        .or(() -> own ? Optional.empty() : doubt(asker, task))
         .or(() -> whyGone.apply(task))
         .orElse("");
+  }
+
+  /** Why another's result may differ from a new one, although its key is right. */
+  private Optional<String> doubt(Asker asker, StoredTask task) {
+    if (reruns.outdate(task, asker)) {
+      return Optional.of("the earlier result is from before an unfinished --rerun");
+    }
+    return Optional.empty();
   }
 
   @SuppressWarnings("ReferenceEquality") // Each state of the log is one object.

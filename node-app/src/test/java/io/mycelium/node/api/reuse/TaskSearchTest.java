@@ -6,13 +6,17 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.Registration;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.proof.H2Log;
@@ -46,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -98,15 +103,7 @@ final class TaskSearchTest {
               h2.store().reader(),
               registry,
               task -> Optional.of("gone").filter(_ -> gone.contains(task.first().task())));
-      Recipe recipe =
-          new Recipe(
-              COUNT,
-              VERSION,
-              Recipe.contentOf(
-                  registry.log().release(COUNT, VERSION).stream().toList(), COUNT, "main"),
-              KEY,
-              List.of(),
-              false);
+      Recipe recipe = recipeIn(registry);
       Principal limited = new Principal("bob", Role.OPERATOR, List.of("count"), "");
       Function<Principal, TaskId> taken =
           who -> search.find(asker(who, recipe, "later 1", false), KEY, BODY.work()).task();
@@ -128,6 +125,45 @@ final class TaskSearchTest {
       assertThat(taken.apply(JOB.who()))
           .as("a replaced result does not come back")
           .isEqualTo(TaskOrigin.Step.idOf(KEY, 4));
+    }
+  }
+
+  @Test
+  void unfinishedRerun_outdatesEarlierResults_alsoAfterASealingAndALaterRerunOfOtherItems(
+      @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      ComponentRegistry registry = published(bundles);
+      Recipe recipe = recipeIn(registry);
+      KeyValueStore store = new RerunStore(log);
+      UnfinishedReruns reruns = new UnfinishedReruns(h2.store().reader());
+      Principal limited = new Principal("bob", Role.OPERATOR, List.of("count"), "");
+      Function<Principal, TaskId> taken =
+          who ->
+              searchIn(h2, registry)
+                  .find(asker(who, recipe, "later 1", false), KEY, BODY.work())
+                  .task();
+      TaskId old = succeed(log, start(log, 1, JOB));
+      TaskId next = TaskOrigin.Step.idOf(KEY, 2);
+
+      reruns.begin(asker(JOB.who(), recipe, "other 1", true), "s", "another", store);
+      reruns.begin(asker(JOB.who(), recipe, "whole 1", true), "s", "main", store);
+      reruns.finish("whole 1", "s", store);
+      reruns.begin(asker(limited, recipe, "theirs 1", true), "s", "main", store);
+      assertThat(List.of(JOB.who(), limited)).map(taken).containsExactly(old, next);
+
+      reruns.begin(asker(JOB.who(), recipe, "failed 1", true), "s", "main", store);
+      reruns.begin(asker(JOB.who(), recipe, "few 1", true), "s", "main", store);
+      reruns.finish("few 1", "s", store);
+      log.run("failed");
+      log.seal(1 << 20);
+      // A recent task keeps the others of its key.
+      write(log, start(log, 2, JOB), new TaskEvent.Cancelled(1, "no"));
+      assertThat(log.free()).isEqualTo(1);
+      assertThat(taken.apply(JOB.who())).isEqualTo(TaskOrigin.Step.idOf(KEY, 3));
+
+      TaskId fresh = succeed(log, start(log, 3, JOB));
+      assertThat(List.of(JOB.who(), limited)).map(taken).containsOnly(fresh);
     }
   }
 
@@ -168,6 +204,16 @@ final class TaskSearchTest {
       assertThat(recent.find(task)).containsSame(recent.find(task).orElseThrow());
       assertThat(recent.find(succeed(log, task)).orElseThrow().hasSucceeded()).isTrue();
     }
+  }
+
+  private static Recipe recipeIn(ComponentRegistry registry) {
+    Digest content =
+        Recipe.contentOf(registry.log().release(COUNT, VERSION).stream().toList(), COUNT, "main");
+    return new Recipe(COUNT, VERSION, content, KEY, List.of(), false);
+  }
+
+  private static TaskSearch searchIn(H2Log h2, ComponentRegistry registry) {
+    return new TaskSearch(new NoEntities(), h2.store().reader(), registry, _ -> Optional.empty());
   }
 
   private static SharedTasks.Asker asker(
@@ -220,6 +266,49 @@ final class TaskSearchTest {
       }
     }
     return new ComponentRegistry(log);
+  }
+
+  /** Writes each put to the journal, as the store's entity does. */
+  private static final class RerunStore implements KeyValueStore {
+    private final SignedLog log;
+    private long version;
+
+    RerunStore(SignedLog log) {
+      this.log = log;
+    }
+
+    @Override
+    public Optional<Entry> get(String key) {
+      return Optional.empty();
+    }
+
+    @Override
+    public WriteResult put(String key, byte[] value, long expectedVersion) {
+      if (expectedVersion != version) {
+        return new WriteResult.Conflict(version);
+      }
+      version++;
+      log.write(
+          UnfinishedReruns.ENTITY,
+          KeyValueActor.EVENTS,
+          List.of(new KeyValueEvent.Put(key, value, version)));
+      return new WriteResult.Written(version);
+    }
+
+    @Override
+    public List<Entry> list(String prefix) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public WriteResult delete(String key, long expectedVersion) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Registration watch(String prefix, Consumer<Entry> listener) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   private static final class NoEntities implements Entities {
