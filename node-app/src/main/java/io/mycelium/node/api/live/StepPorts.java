@@ -21,6 +21,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.FileNames;
+import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Steps;
 import io.mycelium.api.TaskId;
@@ -37,10 +38,10 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.job.FollowedJobs;
 import io.mycelium.node.api.job.Launches;
 import io.mycelium.node.api.job.StepAdmission;
-import io.mycelium.node.api.reuse.Reruns;
 import io.mycelium.node.api.reuse.RunRecords;
 import io.mycelium.node.api.reuse.SharedTasks;
 import io.mycelium.node.api.reuse.TaskSearch.Wanted;
+import io.mycelium.node.api.reuse.UnfinishedReruns;
 import io.mycelium.node.api.task.RecentTasks;
 import io.mycelium.node.api.task.WaitingTasks;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -71,6 +72,7 @@ public final class StepPorts {
   private final StepAdmission admission;
   private final RunRecords records;
   private final RecentTasks runs;
+  private final UnfinishedReruns reruns;
   private final SharedWaits waits = new SharedWaits();
 
   /** Starts the region of the runs' records. */
@@ -82,6 +84,7 @@ public final class StepPorts {
     this.admission = new StepAdmission(ports.context(), launches);
     this.records = new RunRecords(ports.context().journal(), new WaitingTasks(ports.asking()));
     this.runs = new RecentTasks(ports.context().journal());
+    this.reruns = new UnfinishedReruns(ports.context().journal());
     ports
         .regions()
         .spread(
@@ -108,6 +111,10 @@ public final class StepPorts {
   /** The port of a component on a node. */
   public Steps of(ComponentId component, NodeId node) {
     return new Port(component, node);
+  }
+
+  private KeyValueStore rerunStore(StepAdmission.Run run) {
+    return ports.context().store(UnfinishedReruns.STORE, run.principal());
   }
 
   /** Keeps a component's interrupt away from the node's connections and files. */
@@ -278,6 +285,9 @@ public final class StepPorts {
       StepAdmission.Admitted admitted = admission.admit(run, step, !dryRun);
       boolean submits =
           !dryRun && run.task().state() instanceof TaskState.Running now && !now.cancelling();
+      if (submits && step.rerun() && admitted.whyNotReused().isEmpty()) {
+        reruns.begin(admitted.asker(), step.name(), step.operation(), rerunStore(run));
+      }
       List<Wanted> wanted = new ArrayList<>();
       for (Item item : items) {
         Work work;
@@ -338,7 +348,7 @@ public final class StepPorts {
               found.launch().reason(),
               outputs,
               task.startedMs(),
-              Reruns.unfinished(task, run.principal(), runs::find));
+              "");
         }
       }
       return status(found.launch(), found.task().value(), found.isOwn(), outputs);
@@ -415,6 +425,11 @@ public final class StepPorts {
                   throw new IllegalStateException(
                       "attempt %d of %s is over".formatted(attempt, run));
                 }
+                steps.stream()
+                    .filter(step -> step.state().equals("succeeded"))
+                    .map(Progress::step)
+                    .distinct()
+                    .forEach(step -> reruns.finish(current.trace(), step, rerunStore(current)));
                 StepsRecorded event =
                     new StepsRecorded(
                         attempt,

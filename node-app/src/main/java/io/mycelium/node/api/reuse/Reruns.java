@@ -3,10 +3,8 @@ package io.mycelium.node.api.reuse;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.step.StoredTask;
-import io.mycelium.api.TaskId;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The rules for a task that repeats reusable work on request. Once it has succeeded, the earlier
@@ -15,7 +13,7 @@ import java.util.function.Function;
  * <p>The trace of its submission ends with a mark. No user can write one, since the rest of a
  * step's trace consists of ids.
  */
-public final class Reruns {
+final class Reruns {
   /** Marks a rerun that replaces the earlier results for everybody. */
   static final String FOR_ALL = " (rerun)";
 
@@ -41,21 +39,6 @@ public final class Reruns {
       index--;
     }
     return Math.max(0, index);
-  }
-
-  /**
-   * The request of the run that made this rerun, unless that run has succeeded or is archived. Such
-   * a run may have left older results of the same step. Empty for any other task.
-   */
-  public static String unfinished(
-      StoredTask task, String principal, Function<TaskId, Optional<StoredTask>> runs) {
-    Cause cause = task.first().cause();
-    return TaskOrigin.Step.starter(cause)
-        .filter(_ -> replaces(task, principal))
-        .flatMap(run -> runs.apply(new TaskId(run)))
-        .filter(run -> !run.hasSucceeded())
-        .map(_ -> unmarked(cause))
-        .orElse("");
   }
 
   private static boolean replaces(StoredTask task, String principal) {
