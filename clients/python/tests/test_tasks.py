@@ -110,6 +110,7 @@ class TaskTest(FleetTest):
 class PipelineTest(FleetTest):
     def test_run_shows_its_steps_and_is_reused_however_the_file_is_saved(self):
         text = "pipeline: copies\nsteps:\n  twin:\n    run: probe/copy\n    each: input/in/*\n"
+        text += "    reuse: true\n"
         self.write("in/a", "first")
         self.write("in/b", "second")
         seen = []

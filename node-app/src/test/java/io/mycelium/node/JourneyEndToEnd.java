@@ -37,12 +37,13 @@ final class JourneyEndToEnd {
         copy: {command: [sh, -c, 'tr a-z A-Z <"$MYCELIUM_INPUTS/note" >"$MYCELIUM_OUTPUTS/note"']}
       """;
 
+  /** Its steps share their state folder with {@code tick}. */
   private static final String PIPELINE =
       """
       pipeline: stats
       steps:
-        count: {run: books/count, each: input/texts/*.txt}
-        total: {run: books/sum, files: [count/*/stdout]}
+        count: {run: books/count, each: input/texts/*.txt, reuse: true}
+        total: {run: books/sum, files: [count/*/stdout], reuse: true}
       """;
 
   private static final String SITE =

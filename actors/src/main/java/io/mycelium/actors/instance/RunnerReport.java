@@ -5,6 +5,7 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.health.Health;
 import java.util.List;
 import java.util.Objects;
@@ -93,17 +94,19 @@ public sealed interface RunnerReport extends WireMessage {
    * The operation has succeeded.
    *
    * @param result at most 64 KiB; not copied, so nobody writes to it
+   * @param hiddenInput null for none, and from a node before version 0.5.0
    */
   record Succeeded(
       TaskId task,
       long attempt,
       byte[] result,
       @Nullable AttemptFiles files,
-      @Added @Nullable AttemptUsage usage)
+      @Added @Nullable AttemptUsage usage,
+      @Added @Nullable HiddenInput hiddenInput)
       implements RunnerReport {
-    /** A success without usage. */
+    /** A success without usage or a hidden input. */
     public Succeeded(TaskId task, long attempt, byte[] result, @Nullable AttemptFiles files) {
-      this(task, attempt, result, files, null);
+      this(task, attempt, result, files, null, null);
     }
 
     /** A success without files. */

@@ -4,14 +4,17 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCauses;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.distribution.file.InlineFiles;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.exec.KilledMarker;
 import io.mycelium.runtime.exec.StdoutFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task as its events have it, which reuse reads without starting its entity.
@@ -20,13 +23,15 @@ import java.util.Optional;
  * @param leases all that its last attempt has held; the first is that of its own component
  * @param startedMs when that attempt began to run
  * @param changedMs when its state last changed
+ * @param hiddenInput that of the attempt which has succeeded; null for none
  */
 public record StoredTask(
     TaskState.Known state,
     TaskEvent.Submitted first,
     List<Lease> leases,
     long startedMs,
-    long changedMs) {
+    long changedMs,
+    @Nullable HiddenInput hiddenInput) {
   /** The task with these events; empty if there are none. */
   public static Optional<StoredTask> of(List<Envelope> events) {
     TaskState state = new TaskState.Absent();
@@ -34,6 +39,7 @@ public record StoredTask(
     List<Lease> leases = new ArrayList<>();
     long startedMs = 0;
     long changedMs = 0;
+    HiddenInput hiddenInput = null;
     for (Envelope envelope : events) {
       TaskEvent event = TaskActor.EVENTS.decode(envelope.payload());
       state = state.after(event);
@@ -47,10 +53,12 @@ public record StoredTask(
         leases.addAll(rebound.leases());
       } else if (event instanceof TaskEvent.Adopted adopted) {
         leases.addAll(adopted.leases());
+      } else if (event instanceof TaskEvent.Succeeded) {
+        hiddenInput = TaskCauses.hiddenInputIn(envelope.cause()).orElse(null);
       }
     }
     return first != null && state instanceof TaskState.Known known
-        ? Optional.of(new StoredTask(known, first, leases, startedMs, changedMs))
+        ? Optional.of(new StoredTask(known, first, leases, startedMs, changedMs, hiddenInput))
         : Optional.empty();
   }
 

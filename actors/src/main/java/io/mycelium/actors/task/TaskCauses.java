@@ -2,6 +2,10 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.TaskOrigin;
+import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.runtime.HiddenInput;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The cause that is stored with the events of each command of a task. */
 public final class TaskCauses {
@@ -11,6 +15,32 @@ public final class TaskCauses {
   /** The cause with which a service or resident submits its tasks. */
   public static Cause ofOwner(String principal) {
     return Cause.of(principal, TaskOrigin.Endless.COMMAND);
+  }
+
+  /**
+   * The cause of the events of a runner's report, whose command tells the hidden input of a
+   * success. A new field of the event would be lost while the version gate is closed or not yet
+   * known.
+   */
+  public static Cause ofReport(RunnerReport report, Cause origin) {
+    return origin.withCommand(
+        report instanceof RunnerReport.Succeeded success && success.hiddenInput() != null
+            ? commandOf(success.hiddenInput())
+            : "runner-report");
+  }
+
+  /** The hidden input of the attempt whose success has this cause. */
+  public static Optional<HiddenInput> hiddenInputIn(Cause success) {
+    return Stream.of(HiddenInput.values())
+        .filter(hiddenInput -> commandOf(hiddenInput).equals(success.command()))
+        .findFirst();
+  }
+
+  private static String commandOf(HiddenInput hiddenInput) {
+    return switch (hiddenInput) {
+      case MACHINE -> "runner-report-unconfined";
+      case STATE -> "runner-report-with-state";
+    };
   }
 
   /** A request brings its own cause; everything else follows from {@code origin}. */
@@ -26,8 +56,8 @@ public final class TaskCauses {
       case TaskCommand.Steer _ -> origin.withCommand("steer");
       case TaskCommand.LeaseOutdated _ -> origin.withCommand("lease-outdated");
       case TaskCommand.FromInstance _ -> origin.withCommand("lease-reply");
-      case TaskCommand.FromRunner _, TaskCommand.FromWorker _ ->
-          origin.withCommand("runner-report");
+      case TaskCommand.FromRunner(RunnerReport report) -> ofReport(report, origin);
+      case TaskCommand.FromWorker(_, RunnerReport report) -> ofReport(report, origin);
       case TaskCommand.KeepLog _ -> origin.withCommand("keep-log");
       case TaskCommand.TryPlace _ -> origin.withCommand("place");
       case TaskCommand.Tick _ -> origin.withCommand("tick");

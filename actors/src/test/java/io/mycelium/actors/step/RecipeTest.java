@@ -157,6 +157,6 @@ final class RecipeTest {
               .after(new TaskEvent.Running(1, leases))
               .after(new TaskEvent.Succeeded(1, new byte[0]));
     }
-    return new StoredTask((TaskState.Known) state, first, leases, 0, 0);
+    return new StoredTask((TaskState.Known) state, first, leases, 0, 0, null);
   }
 }

@@ -11,10 +11,12 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.HiddenInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** When the entity of an ended task leaves memory. */
 class EndedTaskTest {
@@ -135,12 +139,25 @@ class EndedTaskTest {
     assertThat(past()).returns(null, TaskReply.Past::usage);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void hiddenInput_evenBesideAnOlderNode_isStoredWithTheSuccess(HiddenInput hiddenInput) {
+    fleet.readsCodes = false;
+    run();
+
+    var success = new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[0], null, null, hiddenInput);
+
+    assertThat(task.runCommand(new TaskCommand.FromRunner(success)).events())
+        .map(event -> TaskCauses.hiddenInputIn(event.cause()))
+        .containsExactly(Optional.of(hiddenInput));
+  }
+
   @Test
   void usage_besideAnOlderNode_isNotStored() {
     fleet.readsCodes = false;
     run();
 
-    var success = new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[0], null, Tasks.USAGE);
+    var success = new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[0], null, Tasks.USAGE, null);
 
     assertThat(task.runCommand(new TaskCommand.FromRunner(success)).events())
         .map(event -> event.payload().version())

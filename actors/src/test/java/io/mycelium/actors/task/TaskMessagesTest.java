@@ -16,6 +16,7 @@ import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Lane;
+import io.mycelium.runtime.HiddenInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -142,7 +143,8 @@ class TaskMessagesTest {
         List.of(
             new RunnerReport.Progress(TASK, 1, 0.5, "half", "", false, null, 0, "a1"),
             new RunnerReport.LogLines(TASK, 1, List.of("line")),
-            new RunnerReport.Succeeded(TASK, 1, new byte[] {1}, Tasks.FILES, Tasks.USAGE),
+            new RunnerReport.Succeeded(
+                TASK, 1, new byte[] {1}, Tasks.FILES, Tasks.USAGE, HiddenInput.STATE),
             new RunnerReport.Failed(TASK, 1, "boom", Tasks.FILES, false, "trapped", Tasks.USAGE),
             new RunnerReport.Cancelled(TASK, 1, Tasks.FILES, false, Tasks.USAGE),
             new RunnerReport.NotRunning(TASK, 1)));

@@ -139,6 +139,11 @@ public final class SignedLog {
 
   /** Appends events of any entity in one write. */
   public <E> void write(String id, EventCodec<E> codec, List<? extends E> events) {
+    write(id, codec, events, CAUSE);
+  }
+
+  /** The same with a cause. */
+  public <E> void write(String id, EventCodec<E> codec, List<? extends E> events, Cause cause) {
     Audited<String> head =
         store
             .reader()
@@ -148,7 +153,7 @@ public final class SignedLog {
     List<NewEvent> rows = new ArrayList<>();
     Openness change = Openness.UNCHANGED;
     for (E event : events) {
-      Envelope next = head.seal(codec.encode(event), HybridTime.next(now, head.time()), 1, CAUSE);
+      Envelope next = head.seal(codec.encode(event), HybridTime.next(now, head.time()), 1, cause);
       rows.add(NewEvent.sealed(next, "envelope"));
       head = Audited.at(next, "");
       Openness said = codec.openness(next.payload());

@@ -26,12 +26,13 @@ final class Reusing {
         sum: {command: [sh, -c, 'awk "{n += \\$1} END {print n}" "$MYCELIUM_INPUTS"/*/stdout']}
       """;
 
+  /** Without {@code reuse}, a machine that has no sandbox would run its steps again. */
   private static final String PIPELINE =
       """
       pipeline: word-total
       steps:
-        count: {run: words/count, each: input/texts/*}
-        total: {run: words/sum, files: [count]}
+        count: {run: words/count, each: input/texts/*, reuse: true}
+        total: {run: words/sum, files: [count], reuse: true}
       """;
 
   private final Shell shell;

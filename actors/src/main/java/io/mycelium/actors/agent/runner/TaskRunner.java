@@ -462,7 +462,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
     @Override
     public void succeeded(byte[] result) {
-      end(new RunnerReport.Succeeded(holder.task(), holder.attempt(), result, files, usage));
+      end(new RunnerReport.Succeeded(holder.task(), holder.attempt(), result, files, usage, null));
     }
 
     @Override
