@@ -8,13 +8,9 @@ import io.mycelium.runtime.TaskInvocation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Builds the environment and the arguments of an attempt. Does no I/O. */
 final class AttemptCommand {
-  private static final Pattern INPUT_VARIABLE = Pattern.compile("MYCELIUM_INPUT_\\w*");
-
   private AttemptCommand() {}
 
   /** The variables that the node sets, for the folders as the program sees them. */
@@ -74,10 +70,9 @@ final class AttemptCommand {
   /** Refuses a command that names a variable which lacks a value of the input. */
   static void requireValues(Program.Operation operation, FieldVariables input)
       throws AttemptException {
-    Matcher used = INPUT_VARIABLE.matcher(String.join(" ", operation.command()));
-    while (used.find()) {
-      String fault = input.faults().get(used.group());
-      if (fault != null && input.unusable().contains(used.group())) {
+    for (String used : FieldVariables.namedIn(operation.command())) {
+      String fault = input.faults().get(used);
+      if (fault != null && input.unusable().contains(used)) {
         throw AttemptException.notStarted(fault);
       }
     }

@@ -59,10 +59,13 @@ final class Omissions {
     }
   }
 
-  /** The warnings for all sources that read the complete outputs of a step. */
-  static List<Warning> ofStep(List<Source> sources, List<Batch> outputs) {
+  /**
+   * The warnings for the sources that read the complete outputs of a step, as far as the run {@code
+   * uses} them.
+   */
+  static List<Warning> ofStep(List<Source> sources, Predicate<Source> uses, List<Batch> outputs) {
     Omissions omissions = new Omissions(sources, outputs, List.of());
-    sources.forEach(omissions::check);
+    sources.stream().filter(uses).forEach(omissions::check);
     return omissions.warnings;
   }
 
@@ -71,11 +74,12 @@ final class Omissions {
    */
   static List<Warning> ofInputs(
       List<Source> sources,
+      Predicate<Source> uses,
       List<Batch> inputs,
       List<String> emptyFolders,
       Predicate<String> isRead) {
     Omissions omissions = new Omissions(sources, inputs, emptyFolders);
-    sources.forEach(omissions::check);
+    sources.stream().filter(uses).forEach(omissions::check);
     if (sources.stream().noneMatch(Source::partial)) {
       omissions.checkUnread(isRead);
     }
@@ -87,7 +91,7 @@ final class Omissions {
       return;
     }
     if (positionsOf(source).isEmpty()) {
-      // Unless the source is optional, that is an error, which Source reports.
+      // Unless the source is optional, Source decides whether that is an error.
       checkFiles(source, _ -> source.optional());
       return;
     }
@@ -253,7 +257,7 @@ final class Omissions {
         source,
         "has 'stdout' of the items that printed over 64 KiB, but not of these",
         without,
-        "name it, as in '%s/**/stdout'".formatted(source.step()));
+        "add the source '%s/**/stdout'".formatted(source.step()));
   }
 
   private static boolean isStdout(File file) {
@@ -288,8 +292,11 @@ final class Omissions {
           new Warning(
               "line %d: '%s' %s".formatted(source.at().line(), source.text(), problem),
               names.stream().sorted().toList(),
-              "%s, or write the source as '%s' if that is intended"
-                  .formatted(remedy, Source.SOME + source.text())));
+              "%s, or write the source as '%s'%s if that is intended"
+                  .formatted(
+                      remedy,
+                      Source.SOME + source.written(),
+                      source.isDefaultOutput() ? " in 'outputs'" : "")));
     }
   }
 }

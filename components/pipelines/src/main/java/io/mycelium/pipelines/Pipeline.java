@@ -12,14 +12,22 @@ import org.jspecify.annotations.Nullable;
  * @param steps each after those that it reads
  * @param outputs the files of the run
  * @param warnings about values that may not mean what they seem to, each with its line and a remedy
- * @param strict whether a warning fails every run
+ * @param unsafe the warnings about values that may be lost
+ * @param keepGoing whether work that does not depend on a failure goes on
  */
 record Pipeline(
-    String name, List<Step> steps, List<Source> outputs, List<String> warnings, boolean strict) {
+    String name,
+    List<Step> steps,
+    List<Source> outputs,
+    List<String> warnings,
+    List<String> unsafe,
+    Strictness strictness,
+    boolean keepGoing) {
   /**
    * A step.
    *
    * @param each the sources of its items; none if it has one task
+   * @param newKeys the keys of {@code --set} that are not in {@code with}, and have no plus sign
    * @param itemAs the argument that gets an item's name
    * @param files the sources of files for each of its tasks
    * @param parallel the most open tasks; 0 to follow the fleet
@@ -27,6 +35,7 @@ record Pipeline(
   record Step(
       Steps.Step work,
       List<ItemSource> each,
+      List<String> newKeys,
       @Nullable String itemAs,
       List<Source> files,
       int parallel,

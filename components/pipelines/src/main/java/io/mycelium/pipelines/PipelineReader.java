@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and checks the text of a pipeline. Pure. */
 final class PipelineReader {
-  static final List<String> FIELDS = List.of("pipeline", "steps", "outputs", "strict");
+  static final List<String> FIELDS =
+      List.of("pipeline", "steps", "outputs", "strict", "keep-going");
   static final List<String> STEP_FIELDS =
       List.of(
           "run", "versions", "files", "each", "item-as", "with", "options", "parallel", "reuse");
@@ -29,7 +30,6 @@ final class PipelineReader {
   private static final int MAX_DEPTH = 8;
   private static final int MAX_STEPS = 100;
   private static final int MAX_PARALLEL = 1_000;
-  private static final Pattern SET = Pattern.compile("[^.=]+\\.[^=:]+:?=.*", Pattern.DOTALL);
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
   private PipelineReader() {}
@@ -51,19 +51,15 @@ final class PipelineReader {
     Field all = required(root, fields, "steps");
     Map<String, Pipeline.Step> steps = new LinkedHashMap<>();
     Set<String> warnings = new LinkedHashSet<>();
-    StepArguments arguments = new StepArguments(warnings::add);
-    for (String given : set) {
-      if (!SET.matcher(given).matches()) {
-        throw new TaskFailedException(
-            "invalid-pipeline", "--set '%s' is not like STEP.KEY=VALUE".formatted(given));
-      }
-      requireStep("--set", given.substring(0, given.indexOf('.')), all.fields().keySet());
-    }
+    Set<String> unsafe = new LinkedHashSet<>();
+    StepArguments arguments = new StepArguments(warnings::add, unsafe::add);
+    List<SetArgument> given = set.stream().map(SetArgument::parse).toList();
+    given.forEach(each -> requireStep("--set", each.step(), all.fields().keySet()));
     rerun.forEach(name -> requireStep("--rerun", name, all.fields().keySet()));
     all.fields()
         .forEach(
             (name, field) ->
-                steps.put(name, step(name, field, arguments, set, rerun.contains(name))));
+                steps.put(name, step(name, field, arguments, given, rerun.contains(name))));
     if (steps.isEmpty() || steps.size() > MAX_STEPS) {
       throw all.refusal("it has %d steps; give 1 to %d".formatted(steps.size(), MAX_STEPS));
     }
@@ -90,7 +86,11 @@ final class PipelineReader {
         List.copyOf(sorted.values()),
         outputs,
         List.copyOf(warnings),
-        fields.containsKey("strict") && flag(fields.get("strict")));
+        List.copyOf(unsafe),
+        Optional.ofNullable(fields.get("strict"))
+            .map(strict -> flag(strict) ? Strictness.ALL : Strictness.NONE)
+            .orElse(Strictness.UNSAFE),
+        fields.containsKey("keep-going") && flag(fields.get("keep-going")));
   }
 
   /** Refuses a step that an option of the command names, unless it exists. */
@@ -115,7 +115,7 @@ final class PipelineReader {
   }
 
   private static Pipeline.Step step(
-      String name, Field at, StepArguments arguments, List<String> set, boolean rerun) {
+      String name, Field at, StepArguments arguments, List<SetArgument> set, boolean rerun) {
     if (name(name, at).equals(Source.INPUT)) {
       throw at.refusal("'input' stands for the files of the run; give the step another name");
     }
@@ -130,10 +130,10 @@ final class PipelineReader {
     Map<String, String> options = new TreeMap<>();
     inside(fields.get("options")).forEach((key, value) -> options.put(key, option(value)));
     List<String> given = arguments.of(inside(fields.get("with")));
-    for (String argument : set) {
-      if (argument.startsWith(name + ".")) {
-        given = arguments.with(given, name, argument.substring(name.length() + 1));
-      }
+    List<SetArgument> own = set.stream().filter(each -> each.step().equals(name)).toList();
+    List<String> newKeys = SetArgument.newKeys(own, given);
+    for (SetArgument argument : own) {
+      given = arguments.with(given, argument);
     }
     List<ItemSource> each =
         Optional.ofNullable(fields.get("each")).map(PipelineReader::each).orElse(List.of());
@@ -151,6 +151,7 @@ final class PipelineReader {
             itemAs != null || each.stream().anyMatch(ItemSource.Rows.class::isInstance),
             rerun),
         each,
+        newKeys,
         itemAs,
         sources(fields.get("files")),
         Optional.ofNullable(fields.get("parallel")).map(is -> number(is, MAX_PARALLEL)).orElse(0),
@@ -209,7 +210,7 @@ final class PipelineReader {
   private static void addItemSources(Field entry, String folder, List<ItemSource> each) {
     Set<String> keys = entry.isMapping() ? entry.fields().keySet() : Set.of();
     if (keys.isEmpty()) {
-      each.add(new ItemSource.Matches(Source.of(entry, folder)));
+      each.add(new ItemSource.Matches(Source.of(entry, folder).forItems()));
     } else if (keys.contains("gather")) {
       Map<String, Field> fields = entry.fields(GATHER_FIELDS);
       each.add(

@@ -12,14 +12,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input of an operation.
  *
- * @param strict whether a warning fails the task
  * @param emptyFolders the folders without files among the inputs, which only the client has seen
  * @param until the last steps to run; none for all
  * @param keepGoing whether work that does not depend on a failure goes on
  */
 record Request(
     Pipeline pipeline,
-    boolean strict,
+    Strictness strictness,
     List<String> emptyFolders,
     List<String> until,
     boolean keepGoing) {
@@ -42,10 +41,10 @@ record Request(
     Request request =
         new Request(
             pipeline,
-            pipeline.strict() || flag(fields, "strict"),
+            flag(fields, "strict") ? Strictness.ALL : pipeline.strictness(),
             texts(fields, "empty-folders"),
             until,
-            flag(fields, "keep-going"));
+            pipeline.keepGoing() || flag(fields, "keep-going"));
     List<String> chosen = request.steps().stream().map(Pipeline.Step::name).toList();
     for (String name : texts(fields, "rerun")) {
       if (!chosen.contains(name)) {

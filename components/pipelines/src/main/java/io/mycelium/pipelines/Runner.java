@@ -56,7 +56,7 @@ final class Runner {
   /** Resolves all steps; {@code changes} says what differs from the run before, if it knows. */
   Runner(Request request, Fleet fleet, boolean dryRun, Function<StepRun, String> changes) {
     this.request = request;
-    this.warnings = new Warnings(fleet.task(), request.strict());
+    this.warnings = new Warnings(fleet.task(), request.strictness());
     this.fleet = fleet;
     this.dryRun = dryRun;
     this.changes = changes;
@@ -64,6 +64,7 @@ final class Runner {
       boolean wantsStdout = readersOf(step.name()).stream().anyMatch(Source::namesStdout);
       steps.put(step.name(), new StepRun(step, fleet, wantsStdout));
     }
+    request.pipeline().unsafe().forEach(warnings::addUnsafe);
     request.pipeline().warnings().forEach(warnings::add);
     warnings.failIfFatal();
   }
@@ -74,6 +75,12 @@ final class Runner {
             request.pipeline().outputs().stream())
         .filter(source -> source.step().equals(name))
         .toList();
+  }
+
+  /** Whether a source has a part in this run, which {@code until} may cut short. */
+  private boolean uses(Source source) {
+    return request.until().isEmpty()
+        || steps.values().stream().anyMatch(step -> step.step.sources().contains(source));
   }
 
   List<String> warnings() {
@@ -125,6 +132,13 @@ final class Runner {
               failure.code(), "%s (%d more failed)".formatted(failure.getMessage(), others));
     }
     warnings.failIfFatal();
+    if (dryRun) {
+      // The outputs that are known may already clash.
+      var _ =
+          Source.gather(
+              request.outputs().stream().filter(source -> upstream.isWhole(source.step())).toList(),
+              upstream::outputsOf);
+    }
   }
 
   /** The outputs of a run that has succeeded, or lists of them. */
@@ -158,8 +172,9 @@ final class Runner {
     }
     // The sheets of the steps that don't run are not read.
     Predicate<String> isRead = request.until().isEmpty() ? inSheets::contains : _ -> true;
-    Omissions.ofInputs(readersOf(Source.INPUT), upstream.inputs(), request.emptyFolders(), isRead)
-        .forEach(warnings::add);
+    Omissions.ofInputs(
+            readersOf(Source.INPUT), this::uses, upstream.inputs(), request.emptyFolders(), isRead)
+        .forEach(warnings::addUnsafe);
     warnings.failIfFatal();
   }
 
@@ -167,23 +182,25 @@ final class Runner {
   private void checkOutputs(StepRun step) {
     String name = step.step.name();
     if (step.hasSucceeded() && checked.add(name)) {
-      Omissions.ofStep(readersOf(name), step.outputs).forEach(warnings::add);
+      int fatalBefore = warnings.fatalCount();
+      Omissions.ofStep(readersOf(name), this::uses, step.outputs).forEach(warnings::addUnsafe);
       if (!dryRun) {
         StepChanges.warning(step, fleet).ifPresent(warnings::add);
       }
       if (!step.killed.isEmpty()) {
-        warnings.add(
+        warnings.addUnsafe(
             new Warnings.Warning(
                 "the outputs of step %s may be incomplete, since processes of these tasks were killed"
                     .formatted(name),
                 step.killed,
                 "let the program wait for the processes that it starts"));
       }
+      step.hasGaps = warnings.fatalCount() > fatalBefore;
     }
   }
 
   private boolean mayStart() {
-    return (failure == null || request.keepGoing()) && !warnings.areFatal();
+    return request.keepGoing() || (failure == null && warnings.fatalCount() == 0);
   }
 
   private void read(StepRun step) {
@@ -272,7 +289,7 @@ final class Runner {
           || files >= Steps.MAX_PER_CALL - FileNames.MAX_FILES) {
         break;
       }
-      next.add(step.whole(item, fleet));
+      next.add(step.whole(item, upstream, fleet));
       files += next.getLast().files().size();
       characters += item.arguments().toString().length();
     }

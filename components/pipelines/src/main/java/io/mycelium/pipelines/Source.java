@@ -4,6 +4,7 @@ import io.mycelium.api.FileLists;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.Steps;
+import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskFailedException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +22,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param folder comes before the name of each file; empty, or with its slash
  * @param partial whether it is meant to leave out items or files
- * @param optional whether it may match nothing
+ * @param optional whether a task may run without its files
+ * @param makesItems whether each of its matches is an item
  */
-record Source(String step, Glob glob, String folder, Field at, boolean partial, boolean optional) {
+record Source(
+    String step,
+    Glob glob,
+    String folder,
+    Field at,
+    boolean partial,
+    boolean optional,
+    boolean makesItems) {
   /** Stands for the files of the run. */
   static final String INPUT = "input";
 
@@ -33,13 +42,14 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial, 
   /** The name of a task's standard output as a file. */
   static final String STDOUT = "stdout";
 
+  private static final String OPTIONAL = "optional ";
   private static final Pattern NAMES_STDOUT = Pattern.compile("(.*[{,*])?stdout([,}*].*)?");
   private static final Pattern WORDS =
       Pattern.compile("((?:some |optional )*)(.*)", Pattern.DOTALL);
   private static final int MAX_SHOWN = 3;
 
   Source(String step, Glob glob, String folder, Field at) {
-    this(step, glob, folder, at, false, false);
+    this(step, glob, folder, at, false, false, false);
   }
 
   /**
@@ -55,6 +65,26 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial, 
 
     List<Entry> all() {
       return printed == null ? files : Stream.concat(files.stream(), Stream.of(printed)).toList();
+    }
+
+    /** Whether a file is the standard output that the node has added without being asked. */
+    boolean isImplied(Entry file) {
+      return file.name().equals(STDOUT)
+          && (files.size() == 1 || file.sizeBytes() > TaskContext.MAX_RESULT_BYTES);
+    }
+
+    boolean hasWritten() {
+      return !files.stream().allMatch(this::isImplied);
+    }
+
+    /** Whether the task has neither written nor printed anything. */
+    boolean isSilent() {
+      return files.stream().allMatch(file -> isImplied(file) && file.sizeBytes() == 0);
+    }
+
+    /** For a silent task: the same, but only a source that names {@code stdout} gets a file. */
+    Batch withoutFiles() {
+      return files.isEmpty() ? this : new Batch(item, List.of(), files.getFirst());
     }
 
     String nameOf(Entry file) {
@@ -76,7 +106,8 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial, 
           folder,
           at,
           words.contains(SOME),
-          words.contains("optional "));
+          words.contains(OPTIONAL),
+          false);
     } catch (IllegalArgumentException e) {
       throw at.refusal(
           "'%s' is not like STEP or STEP/*.txt: %s".formatted(at.text(), e.getMessage()));
@@ -88,13 +119,36 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial, 
     return step + (glob.text().isEmpty() ? "" : "/" + glob.text());
   }
 
+  /** The source as its author has written it. Advice that dropped a word would change the items. */
+  String written() {
+    return (partial ? SOME : "") + (optional ? OPTIONAL : "") + text();
+  }
+
+  /** The same as an entry of {@code each}. */
+  Source forItems() {
+    return new Source(step, glob, folder, at, partial, optional, true);
+  }
+
+  /** Whether it stands for a last step, in a file without {@code outputs}. */
+  boolean isDefaultOutput() {
+    return at.isMapping();
+  }
+
   boolean namesStdout() {
     return NAMES_STDOUT.matcher(glob.lastPart()).matches();
   }
 
-  /** Whether a file of a batch exists for this source. */
+  /**
+   * Whether a file of a batch exists for this source. Unless it names the standard output, that is
+   * no item by itself, and an empty one passes no filter.
+   */
   boolean sees(Batch batch, Entry file) {
-    return !file.equals(batch.printed()) || namesStdout();
+    boolean isHidden =
+        file.equals(batch.printed())
+            || (!step.equals(INPUT)
+                && batch.isImplied(file)
+                && ((makesItems && !glob.ofFolders()) || (partial && file.sizeBytes() == 0)));
+    return !isHidden || namesStdout();
   }
 
   /** The name of the file, or of its folder, by which this source takes it. */
@@ -157,13 +211,37 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial, 
         match(batch, file).ifPresent(_ -> files.add(file.named(folder + batch.nameOf(file))));
       }
     }
-    requireMatch(files.size(), batches);
+    if (files.isEmpty()) {
+      requireMayBeEmpty(batches, OPTIONAL);
+    }
     return files;
   }
 
-  /** Refuses a glob that has matched nothing, and a run without the inputs that it reads. */
-  void requireMatch(int matches, List<Batch> batches) {
-    if (matches > 0 || optional || (glob.text().isEmpty() && !step.equals(INPUT))) {
+  /** Whether one of the files that it gathers gets this name. */
+  boolean gives(String name, List<Batch> batches) {
+    return files(batches).stream().anyMatch(file -> file.name().equals(name));
+  }
+
+  /** Whether its step has written no file, and it would not have taken what the items printed. */
+  private boolean hasNothingToMatch(List<Batch> batches) {
+    return !step.equals(INPUT)
+        && batches.stream().noneMatch(Batch::hasWritten)
+        && !missesPrinted(batches);
+  }
+
+  private boolean missesPrinted(List<Batch> batches) {
+    return batches.stream()
+        .filter(batch -> !batch.item().isEmpty() && !batch.hasWritten() && !batch.isSilent())
+        .anyMatch(batch -> glob.match(batch.item() + "/" + STDOUT, batch.item()).isPresent());
+  }
+
+  /**
+   * Refuses that it has matched nothing, unless it may or there was nothing to match.
+   *
+   * @param word the one to advise: {@link #SOME} keeps a filter, which {@code optional} turns off
+   */
+  void requireMayBeEmpty(List<Batch> batches, String word) {
+    if (partial || optional || hasNothingToMatch(batches)) {
       return;
     }
     List<String> names =
@@ -171,20 +249,38 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial, 
             .flatMap(batch -> batch.files().stream().map(batch::nameOf))
             .sorted()
             .toList();
-    String none =
-        step.equals(INPUT)
-            ? "the run has no input files; give them with --file"
-            : "step %s has written no files; its program must put them into $MYCELIUM_OUTPUTS"
-                .formatted(step);
-    throw at.refusal(
+    String problem =
         names.isEmpty()
-            ? none
-            : "'%s' matches none of the files of %s, which are %s; change the glob, or write 'optional %s'"
-                .formatted(glob.text(), step, Names.some(names, MAX_SHOWN), text()));
+            ? "the run has no input files; give them with --file"
+            : missesPrinted(batches)
+                ? "what the items of %s have printed makes no items by itself; name it, as in '%1$s/**/stdout'"
+                    .formatted(step)
+                : "'%s' matches none of the files of %s, which are %s; change the glob"
+                    .formatted(glob.text(), step, Names.some(names, MAX_SHOWN));
+    throw at.refusal("%s, or write '%s' if it may match nothing".formatted(problem, word + text()));
+  }
+
+  /** For a task that has other files: refuses a glob of a step that has run and written nothing. */
+  void requireWritten(List<Batch> batches) {
+    if (!partial
+        && !optional
+        && !glob.text().isEmpty()
+        && !batches.isEmpty()
+        && hasNothingToMatch(batches)
+        && files(batches).isEmpty()) {
+      throw at.refusal(
+          "step %s has written no files; its program must put them into $MYCELIUM_OUTPUTS, or write '%s' to run without them"
+              .formatted(step, OPTIONAL + text()));
+    }
   }
 
   /** The error for a file of this source whose name is taken. */
   TaskFailedException clash(String name) {
+    return clash(name, written());
+  }
+
+  /** The same for a source that is part of a longer entry of its list. */
+  TaskFailedException clash(String name, String entry) {
     // Without the field 'outputs', a last step is a source by itself.
     String list =
         at.path().matches("steps\\.[^.]+\\.(files|each).*")
@@ -192,6 +288,6 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial, 
             : "outputs";
     return at.refusal(
         "two files would be named '%s'; put those of %s into a folder, as in '%s: [..., %s: %s]'"
-            .formatted(name, step, list, step, text()));
+            .formatted(name, step, list, folder.isEmpty() ? step : "other", entry));
   }
 }

@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
  * step's item, lies below it, or is a folder of it. That tells which items can still come.
  */
 final class SourceItems {
+  private static final int MAX_EXAMPLES = 3;
+
   final ItemSource from;
   final Source source;
   final NavigableMap<String, Steps.Item> items = new TreeMap<>();
@@ -26,8 +28,9 @@ final class SourceItems {
   /** The sheet once it is read; empty for other sources. */
   SheetItems sheet = new SheetItems(List.of(), Set.of(), List.of());
 
+  private final List<String> examples = new ArrayList<>();
   private int batchesRead;
-  private int matches;
+  private int count;
   private boolean isComplete;
 
   SourceItems(ItemSource from) {
@@ -39,14 +42,28 @@ final class SourceItems {
     return isComplete;
   }
 
+  /** Whether it has made no item so far. */
+  boolean isEmpty() {
+    return count == 0;
+  }
+
+  /** The names of its first items. */
+  String examples() {
+    return String.join(", ", examples) + (count > examples.size() ? ", ..." : "");
+  }
+
   /** Takes the outputs that have arrived, and returns the names of the new items. */
   List<String> read(Upstream upstream, Fleet fleet) {
     List<String> added = new ArrayList<>();
     if (isComplete) {
       return added;
     }
-    List<Source.Batch> batches = upstream.outputsOf(source.step());
     boolean isWhole = upstream.isWhole(source.step());
+    // Silent tasks are items only if the step turns out not to be empty.
+    if (!isWhole && upstream.isSilent(source.step()) && !source.namesStdout()) {
+      return added;
+    }
+    List<Source.Batch> batches = upstream.passedOn(source.step());
     List<Source.Batch> unread = batches.subList(batchesRead, batches.size());
     switch (from) {
       case ItemSource.Matches _ ->
@@ -60,11 +77,12 @@ final class SourceItems {
       }
     }
     batchesRead = batches.size();
-    matches += added.size();
-    if (isWhole) {
-      source.requireMatch(matches, batches);
-      isComplete = true;
+    count += added.size();
+    added.stream().limit(MAX_EXAMPLES - examples.size()).forEach(examples::add);
+    if (isWhole && count == 0 && !(from instanceof ItemSource.Rows)) {
+      source.requireMayBeEmpty(batches, Source.SOME);
     }
+    isComplete = isWhole;
     return added;
   }
 
@@ -75,7 +93,7 @@ final class SourceItems {
 
   private void gather(ItemSource.Gather gather, Source.Batch batch, List<String> added) {
     for (Entry file : batch.all()) {
-      if (source.match(batch, file).isEmpty()) {
+      if (source.match(batch, file).isEmpty() || isLog(batch, file)) {
         continue;
       }
       String name = batch.nameOf(file).substring(source.glob().base().length());
@@ -94,6 +112,11 @@ final class SourceItems {
           .files()
           .add(file.named(source.folder() + name.substring(item.length() + 1)));
     }
+  }
+
+  /** What the only task of a step has printed belongs to none of the folders that it wrote. */
+  private boolean isLog(Source.Batch batch, Entry file) {
+    return batch.item().isEmpty() && !source.step().equals(Source.INPUT) && batch.isImplied(file);
   }
 
   /**
@@ -123,7 +146,9 @@ final class SourceItems {
   /** Whether files can still come for this name, for a folder of it, or below it. */
   boolean mayGain(String name, Upstream upstream) {
     return !isComplete
-        && (!keepsNames() || upstream.step(source.step()).mayGain(itemOf(name), upstream));
+        && (!keepsNames()
+            || batchesRead == 0
+            || upstream.step(source.step()).mayGain(itemOf(name), upstream));
   }
 
   /** Names under which all further items will lie; empty if they can have any name. */

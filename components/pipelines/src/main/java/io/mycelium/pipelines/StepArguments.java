@@ -21,8 +21,9 @@ import org.yaml.snakeyaml.nodes.Tag;
  * Turns the field {@code with} of a step into arguments like those of the command line.
  *
  * @param warnings gets each value that may not reach the operation as its author expects
+ * @param unsafe gets each value that may be lost
  */
-record StepArguments(Consumer<String> warnings) {
+record StepArguments(Consumer<String> warnings, Consumer<String> unsafe) {
   /** The plain values inside a list or mapping that are not strings. */
   private static final Pattern NESTED_LITERAL =
       Pattern.compile("true|false|null|-?(0|[1-9][0-9]{0,17})(\\.[0-9]*[1-9])?");
@@ -43,7 +44,7 @@ record StepArguments(Consumer<String> warnings) {
           String variable = Sheet.variable(key);
           String other = keysByVariable.putIfAbsent(variable, key);
           if (other != null) {
-            warnings.accept(
+            unsafe.accept(
                 field.located(
                     "'%s' and '%s' share the variable $%s, which holds only one of them; rename one"
                         .formatted(other, key, variable)));
@@ -59,26 +60,25 @@ record StepArguments(Consumer<String> warnings) {
   }
 
   /** The arguments of a step with one of {@code --set}, which replaces that with its key. */
-  List<String> with(List<String> arguments, String step, String argument) {
-    String key = keyOf(argument);
+  List<String> with(List<String> arguments, SetArgument set) {
+    String argument = set.argument();
+    String key = set.key();
     String value = argument.substring(argument.indexOf('=') + 1);
     List<String> others = arguments.stream().filter(other -> !keyOf(other).equals(key)).toList();
-    if (others.size() == arguments.size()) {
-      warnings.accept(
-          "--set %s.%s adds an argument that the step does not have in 'with'; %s"
-              .formatted(
-                  step,
-                  key,
-                  others.isEmpty()
-                      ? "check its name"
-                      : Names.advice(key, others.stream().map(StepArguments::keyOf).toList())));
+    for (String other : others) {
+      if (Sheet.variable(keyOf(other)).equals(Sheet.variable(key))
+          && others.size() == arguments.size()) {
+        unsafe.accept(
+            "--set %s.%s shares the variable $%s with another argument. Did you mean '%s'?"
+                .formatted(set.step(), key, Sheet.variable(key), keyOf(other)));
+      }
     }
     if (argument.startsWith(key + "=")
         && NUMBER.matcher(value).matches()
         && !isTypedByNode(value)) {
       warnings.accept(
           "--set %s.%s stays a string, unless the operation declares its type; write %s:=%s for a number, or %s:='\"%s\"' for a string"
-              .formatted(step, argument, key, asJsonNumber(value), key, value));
+              .formatted(set.step(), argument, key, asJsonNumber(value), key, value));
     }
     return Stream.concat(others.stream(), Stream.of(argument)).toList();
   }
@@ -186,7 +186,7 @@ record StepArguments(Consumer<String> warnings) {
   private void warnOfString(Field field, String exception) {
     String text = field.text();
     if (text.isEmpty()) {
-      warnings.accept(
+      unsafe.accept(
           field.located(
               "it has no value, and becomes an empty string; write '' for that, or put a value with a comma in quotes"));
       return;

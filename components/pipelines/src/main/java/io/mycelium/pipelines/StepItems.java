@@ -43,6 +43,9 @@ final class StepItems {
   /** The items that have a name, and have not succeeded. */
   private final NavigableSet<String> unfinished = new TreeSet<>();
 
+  /** For each source, an item that it lacks. The advice depends on whether it has any of them. */
+  private final Map<SourceItems, String> lacked = new LinkedHashMap<>();
+
   private int named;
   private int allowance;
   private boolean isComplete;
@@ -92,7 +95,14 @@ final class StepItems {
         }
       }
     }
+    lacked.forEach(
+        (source, name) -> {
+          if (!taken.getOrDefault(source, Set.of()).isEmpty() || (hasAll && source.isEmpty())) {
+            throw lacks(source.source, first().source, List.of(name));
+          }
+        });
     if (hasAll) {
+      requireCommonNames();
       requireAllTaken();
       isComplete = true;
     }
@@ -113,44 +123,66 @@ final class StepItems {
     taken.forEach(
         (source, names) ->
             parts.getOrDefault(source, List.of()).forEach(is -> names.add(is.name())));
-    List<Source> lacking =
+    List<SourceItems> lacking =
         sources.stream()
             .filter(source -> parts.getOrDefault(source, List.of()).isEmpty())
-            .map(source -> source.source)
-            .filter(source -> !source.optional())
+            .filter(source -> !source.source.optional())
             .toList();
-    if (lacking.stream().anyMatch(Source::partial)) {
+    if (lacking.stream().anyMatch(source -> source.source.partial())) {
       unfinished.remove(name);
     } else if (lacking.isEmpty()) {
-      ready.add(new Steps.Item(name, files(parts), arguments(name, parts)));
+      ready.add(new Steps.Item(name, files(name, parts), arguments(name, parts)));
     } else {
-      throw lacks(lacking.getFirst(), first().source, List.of(name));
+      lacked.putIfAbsent(lacking.getFirst(), name);
     }
     return true;
   }
 
-  private static List<Entry> files(Map<SourceItems, List<Steps.Item>> parts) {
+  private static List<Entry> files(String name, Map<SourceItems, List<Steps.Item>> parts) {
     Map<String, Entry> files = new TreeMap<>();
+    Map<String, SourceItems> origins = new HashMap<>();
     parts.forEach(
         (source, items) -> {
           for (Entry file : items.stream().flatMap(item -> item.files().stream()).toList()) {
-            if (files.put(file.name(), file) != null) {
-              throw items.size() == 1
-                  ? source.source.clash(file.name())
-                  : source
-                      .source
-                      .at()
-                      .refusal(
-                          "two files of the items %s would be named '%s'; write the source as '{gather: %s}'"
-                              .formatted(
-                                  Names.some(
-                                      items.stream().map(Steps.Item::name).toList(), MAX_SHOWN),
-                                  file.name(),
-                                  source.source.step()));
+            Entry before = files.put(file.name(), file);
+            SourceItems other = origins.put(file.name(), source);
+            if (source.equals(other)) {
+              throw ungathered(source.source, name, items, file);
+            }
+            if (other != null && !(file.equals(before) && isOneOutput(source, other))) {
+              // The files of rows take no folder.
+              throw clash(source.from instanceof ItemSource.Rows ? other : source, file);
             }
           }
         });
     return List.copyOf(files.values());
+  }
+
+  /** Two sources of one step may both take a file of its item. */
+  private static boolean isOneOutput(SourceItems one, SourceItems other) {
+    return one.source.step().equals(other.source.step()) && !one.source.step().equals(Source.INPUT);
+  }
+
+  private static TaskFailedException clash(SourceItems items, Entry file) {
+    return items.from instanceof ItemSource.Gather gather
+        ? items.source.clash(file.name(), asGather(items.source, gather.depth()))
+        : items.source.clash(file.name());
+  }
+
+  private static TaskFailedException ungathered(
+      Source source, String name, List<Steps.Item> items, Entry file) {
+    return source
+        .at()
+        .refusal(
+            "two files of the items %s would be named '%s'; write the source as '%s'"
+                .formatted(
+                    Names.some(items.stream().map(Steps.Item::name).toList(), MAX_SHOWN),
+                    file.name(),
+                    asGather(source, Names.withFolders(name).count())));
+  }
+
+  private static String asGather(Source source, long depth) {
+    return "{gather: %s%s}".formatted(source.written(), depth == 1 ? "" : ", depth: " + depth);
   }
 
   private Map<String, String> arguments(String name, Map<SourceItems, List<Steps.Item>> parts) {
@@ -181,6 +213,26 @@ final class StepItems {
     return given.size() == 1 ? given.getFirst() : Map.copyOf(all);
   }
 
+  /** A join that matches nothing has names of different kinds, or is meant as a cross product. */
+  private void requireCommonNames() {
+    taken.forEach(
+        (other, names) -> {
+          boolean isExtra = other.source.optional() && first().source.partial();
+          if (names.isEmpty() && !other.isEmpty() && !first().isEmpty() && !isExtra) {
+            throw other
+                .source
+                .at()
+                .refusal(
+                    "the items of '%s' (%s) and of '%s' (%s) have no name in common; give them equal names, as STEP/*/ does. A join is no cross product: to give every task these files, move the source, as in 'files: %3$s'"
+                        .formatted(
+                            first().source.text(),
+                            first().examples(),
+                            other.source.text(),
+                            other.examples()));
+          }
+        });
+  }
+
   private void requireAllTaken() {
     if (first().source.partial()) {
       return;
@@ -204,7 +256,7 @@ final class StepItems {
                     lacking.text(),
                     Names.some(names, MAX_SHOWN),
                     other.text(),
-                    Source.SOME + lacking.text()));
+                    Source.SOME + lacking.written()));
   }
 
   void succeeded(String item) {

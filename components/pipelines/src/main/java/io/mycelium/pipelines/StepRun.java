@@ -71,6 +71,12 @@ final class StepRun {
   /** Whether it has reused a task of another run. */
   boolean foundEarlierWork;
 
+  /** Whether none of its tasks has written or printed anything so far. */
+  boolean isSilent = true;
+
+  /** Whether a warning about its outputs fails the run, so that no step gathers them. */
+  boolean hasGaps;
+
   /** Whether its sources are wrong, so that it starts nothing more. */
   boolean isRefused;
 
@@ -91,6 +97,7 @@ final class StepRun {
     } catch (IllegalArgumentException e) {
       throw step.at().refusal(String.valueOf(e.getMessage()));
     }
+    SetArgument.requireRead(step, List.of());
   }
 
   /** The step for the version that was chosen. */
@@ -137,6 +144,7 @@ final class StepRun {
                 .findFirst()
                 .orElse(null);
     outputs.add(new Source.Batch(item, without(files, KILLED), printed));
+    isSilent &= outputs.getLast().isSilent();
     if (each != null) {
       each.succeeded(item);
     }
@@ -202,25 +210,36 @@ final class StepRun {
     if (!step.files().stream().map(Source::step).allMatch(upstream::isWhole)) {
       return;
     }
-    if (shared == null) {
-      List<Entry> files = Source.gather(step.files(), upstream::outputsOf);
-      packed = fleet.pack(files, each == null ? FileNames.MAX_FILES : MAX_REPEATED);
-      shared =
-          each == null
-              ? Map.of()
-              : files.stream().collect(Collectors.toMap(Entry::name, file -> file));
-    }
-    if (each == null) {
-      held.add(new Steps.Item("", List.of()));
+    if (shared == null && (each == null || !held.isEmpty())) {
+      share(upstream, fleet);
     }
     items += held.size();
     waiting.addAll(held);
     held.clear();
     hasAllItems = each == null || each.isComplete();
+    if (hasAllItems && items == 0) {
+      reason = "nothing to do, since its sources give no " + (each == null ? "files" : "items");
+    }
+  }
+
+  /** Gathers the files that all items get. Without {@code each}, they make the only item. */
+  private void share(Upstream upstream, Fleet fleet) {
+    List<Entry> files = Source.gather(step.files(), upstream::passedOn);
+    if (each == null && files.isEmpty() && !step.files().stream().allMatch(Source::optional)) {
+      return;
+    }
+    step.files().forEach(source -> source.requireWritten(upstream.passedOn(source.step())));
+    packed = fleet.pack(files, each == null ? FileNames.MAX_FILES : MAX_REPEATED);
+    if (each == null) {
+      shared = Map.of();
+      held.add(new Steps.Item("", List.of()));
+    } else {
+      shared = files.stream().collect(Collectors.toMap(Entry::name, file -> file));
+    }
   }
 
   /** An item with all files of its task. */
-  Steps.Item whole(Steps.Item item, Fleet fleet) {
+  Steps.Item whole(Steps.Item item, Upstream upstream, Fleet fleet) {
     Map<String, Entry> common = Objects.requireNonNull(shared);
     // Only the step that makes the items can have put an item's own file among the shared ones.
     boolean mayRepeat = step.needsTwice();
@@ -230,7 +249,11 @@ final class StepRun {
             .toList();
     for (Entry file : own) {
       if (common.containsKey(file.name())) {
-        throw step.files().getFirst().clash(file.name());
+        throw step.files().stream()
+            .filter(source -> source.gives(file.name(), upstream.passedOn(source.step())))
+            .findFirst()
+            .orElseThrow()
+            .clash(file.name());
       }
     }
     return new Steps.Item(

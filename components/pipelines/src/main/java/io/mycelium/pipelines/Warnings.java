@@ -24,8 +24,11 @@ final class Warnings {
   private static final int MAX_FAILURE_BYTES = 750;
 
   private final TaskContext task;
-  private final boolean strict;
+  private final Strictness strictness;
   private final List<String> texts = new ArrayList<>();
+
+  /** The warnings that fail the run. */
+  private final List<String> fatal = new ArrayList<>();
 
   /** A problem with some items or files. */
   record Warning(String problem, List<String> names, String remedy) {
@@ -34,19 +37,41 @@ final class Warnings {
     }
   }
 
-  Warnings(TaskContext task, boolean strict) {
+  Warnings(TaskContext task, Strictness strictness) {
     this.task = task;
-    this.strict = strict;
+    this.strictness = strictness;
   }
 
+  /** Adds a warning that can stand beside a right result. */
   void add(String text) {
-    texts.add(text);
-    task.log("warning: " + text);
-    task.status(Map.of(FIELD, within(MAX_STATUS_BYTES)));
+    add(text, strictness == Strictness.ALL);
   }
 
   void add(Warning warning) {
     add(warning.text());
+    logFurtherNames(warning);
+  }
+
+  /** Adds a warning which means that results may be missing or wrong. */
+  void addUnsafe(String text) {
+    add(text, strictness != Strictness.NONE);
+  }
+
+  void addUnsafe(Warning warning) {
+    addUnsafe(warning.text());
+    logFurtherNames(warning);
+  }
+
+  private void add(String text, boolean isFatal) {
+    texts.add(text);
+    if (isFatal) {
+      fatal.add(text);
+    }
+    task.log("warning: " + text);
+    task.status(Map.of(FIELD, within(texts, MAX_STATUS_BYTES)));
+  }
+
+  private void logFurtherNames(Warning warning) {
     warning.names().stream()
         .skip(MAX_NAMES)
         .gather(Gatherers.windowFixed(MAX_NAMES))
@@ -55,20 +80,24 @@ final class Warnings {
 
   /** The warnings for the task's result. */
   List<String> texts() {
-    return within(MAX_RESULT_BYTES);
+    return within(texts, MAX_RESULT_BYTES);
   }
 
-  /** Whether the run must fail. */
-  boolean areFatal() {
-    return strict && !texts.isEmpty();
+  /** How many warnings fail the run. */
+  int fatalCount() {
+    return fatal.size();
   }
 
-  /** Throws the warnings of a strict run, if it has any. */
+  /** Throws the warnings that fail the run, if it has any. */
   void failIfFatal() {
-    if (areFatal()) {
+    if (!fatal.isEmpty()) {
+      String first = String.join("\n", within(fatal, MAX_FAILURE_BYTES));
       throw new TaskFailedException(
           STRICT,
-          "a strict run allows no warning: " + String.join("\n", within(MAX_FAILURE_BYTES)));
+          strictness == Strictness.ALL
+              ? "a strict run allows no warning: " + first
+              : "results may be missing or wrong: %s\nTo accept every such risk, write 'strict: false' beside 'steps'."
+                  .formatted(first));
     }
   }
 
@@ -82,13 +111,13 @@ final class Warnings {
         failure.code(),
         message
             + "\nwarning: "
-            + String.join("\nwarning: ", within(MAX_FAILURE_BYTES - message.length())));
+            + String.join("\nwarning: ", within(texts, MAX_FAILURE_BYTES - message.length())));
   }
 
-  private List<String> within(int maxBytes) {
+  private List<String> within(List<String> all, int maxBytes) {
     List<String> first = new ArrayList<>();
     int bytes = 0;
-    for (String text : texts) {
+    for (String text : all) {
       bytes += Json.bytes(text).length + 1;
       if (bytes > maxBytes) {
         first.add("'mycelium task logs %s' has further warnings".formatted(task.task()));

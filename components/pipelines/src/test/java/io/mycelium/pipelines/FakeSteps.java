@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -39,6 +40,17 @@ final class FakeSteps implements Steps, TaskContext {
   int starts;
   boolean cutsAnswers = true;
   String failing = "bad";
+
+  /** Whether an item writes a file that its arguments name. */
+  BiPredicate<String, String> writes = (_, _) -> true;
+
+  int writtenBytes = 1;
+
+  /** The size of the output {@code stdout} of a task that writes no file. */
+  int printedBytes;
+
+  /** The variables that the command of each operation names. */
+  List<String> variables = List.of();
 
   /** The digest of the settings once a task exists. */
   String laterSettings = "";
@@ -135,8 +147,7 @@ final class FakeSteps implements Steps, TaskContext {
       if (dryRun || random.nextInt(10) == 0) {
         return new Status(State.NEW, id, false, "", List.of());
       }
-      List<Entry> outputs =
-          step.arguments().stream().map(name -> file(name.split("=", -1)[0], id + name)).toList();
+      List<Entry> outputs = outputs(step, item, id);
       tasks.put(
           id,
           new Status(
@@ -159,6 +170,18 @@ final class FakeSteps implements Steps, TaskContext {
       passed.add(file("./stdout", id));
     }
     return new Status(end.state(), id, end.own(), "", passed);
+  }
+
+  private List<Entry> outputs(Step step, Item item, String task) {
+    List<Entry> written =
+        step.arguments().stream()
+            .map(name -> file(name.split("=", -1)[0], task + name))
+            .filter(file -> writes.test(item.name(), file.name()))
+            .map(file -> new Entry(file.name(), writtenBytes, file.digest()))
+            .toList();
+    return written.isEmpty()
+        ? List.of(new Entry("stdout", printedBytes, file("", task).digest()))
+        : written;
   }
 
   @Override

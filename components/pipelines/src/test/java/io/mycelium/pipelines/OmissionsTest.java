@@ -51,7 +51,7 @@ final class OmissionsTest {
             .map(item -> batch(item[0], Stream.of(item[1].split(",", -1))))
             .toList();
 
-    assertNames(Omissions.ofStep(sources(sources), batches), named);
+    assertNames(Omissions.ofStep(sources(sources), _ -> true, batches), named);
   }
 
   /** A name with a slash at its end is an empty folder. */
@@ -85,7 +85,8 @@ final class OmissionsTest {
             .toList();
     Source.Batch files = batch("", names.stream().filter(name -> !name.endsWith("/")));
 
-    assertNames(Omissions.ofInputs(sources(sources), List.of(files), empty, _ -> false), named);
+    assertNames(
+        Omissions.ofInputs(sources(sources), _ -> true, List.of(files), empty, _ -> false), named);
   }
 
   private static Source.Batch batch(String item, Stream<String> names) {

@@ -28,7 +28,7 @@ final class RunnerTest {
     FakeSteps fleet = new FakeSteps(seed);
     fleet.inputs =
         Stream.concat(
-                Stream.of(FakeSteps.file("key", 0)),
+                Stream.of(FakeSteps.file("key", 0)).limit(files),
                 IntStream.range(0, files).mapToObj(n -> FakeSteps.file(n + ".txt", n)))
             .toList();
     return fleet;
@@ -117,6 +117,9 @@ final class RunnerTest {
     String twice =
         "steps: {a: {run: c/a, with: {x: 1}}, b: {run: c/b, with: {x: 1}}}\noutputs: [a, b]";
 
+    FakeSteps reusing = fleet(4, 0);
+    var _ = run(twice, reusing, false);
+    assertThatThrownBy(() -> run(twice, reusing, true)).hasMessageContaining("named 'x'");
     assertThatThrownBy(() -> run(twice, fleet(4, 0), false).outputs())
         .hasMessageContaining("line 2")
         .hasMessageContaining(
@@ -148,7 +151,7 @@ final class RunnerTest {
   }
 
   @Test
-  void omission_isAWarningWithAllNamesInTheLog_andStopsAStrictRunBeforeTheMerge() {
+  void omission_stopsTheRunBeforeTheMerge_orIsAWarningWithAllNamesInTheLog() {
     FakeSteps fleet = fleet(6, 1);
     fleet.inputs =
         Stream.concat(
@@ -156,20 +159,19 @@ final class RunnerTest {
                 IntStream.range(10, 22).mapToObj(n -> FakeSteps.file("old/" + n + ".txt", n)))
             .toList();
     String nested = CHAIN.replace("input/*.txt", "input/**.txt");
-    String strict =
-        new String(Json.bytes(Map.of("text", nested, "strict", true)), StandardCharsets.UTF_8);
 
-    assertThatThrownBy(() -> run(strict, fleet, false)).hasMessageContaining("old/10.txt");
+    assertThatThrownBy(() -> run(nested, fleet, false)).hasMessageContaining("old/10.txt");
     assertThat(fleet.tasks.keySet()).noneMatch(task -> task.startsWith("merge"));
     for (boolean dryRun : List.of(true, false)) {
-      assertThat(run(nested, fleet, dryRun).warnings())
+      assertThatThrownBy(() -> run(nested, fleet, dryRun)).hasMessageContaining("old/10.txt");
+      assertThat(run(nested + "strict: false", fleet, dryRun).warnings())
           .singleElement()
           .asString()
           .contains("line 4: 'pair/*/left'", "old/19.txt and 2 more", "'**'");
     }
     assertThat(fleet.log).contains("  also: old/20.txt, old/21.txt");
     for (String remedy : List.of("pair/**/left", "some pair/*/left")) {
-      assertThat(run(strict.replace("pair/*/left", remedy), fleet, false).warnings()).isEmpty();
+      assertThat(run(nested.replace("pair/*/left", remedy), fleet, false).warnings()).isEmpty();
     }
   }
 
@@ -226,6 +228,6 @@ final class RunnerTest {
   void strictText_isAStrictPipeline() {
     byte[] input = Json.bytes(Map.of("strict", true, "strict-text", CHAIN));
 
-    assertThat(Request.read(input).strict()).isTrue();
+    assertThat(Request.read(input).strictness()).isEqualTo(Strictness.ALL);
   }
 }

@@ -123,10 +123,33 @@ final class SampleRunsTest {
   void keepGoing_finishesTheOtherSamples_andGathersNothingIncomplete() {
     for (int seed = 0; seed < 50; seed++) {
       FakeSteps fleet = fleet(seed, "bad", "A", "B");
-      assertThatThrownBy(() -> run(VARIANTS, Map.of("keep-going", true), fleet))
+      String text = VARIANTS + (seed % 2 == 0 ? "keep-going: true" : "");
+      Map<String, Object> options = Map.of("keep-going", seed % 2 != 0);
+      assertThatThrownBy(() -> run(text, options, fleet))
           .hasMessageContaining("step align failed for bad");
       assertThat(tasks(fleet)).hasSize(13).containsKeys("concat:A", "concat:B");
       assertThat(fleet.states).containsEntry("align", "failed").containsEntry("report", "stopped");
+    }
+  }
+
+  @Test
+  void keepGoing_afterAnOmission_finishesTheOtherSamples_andMergesNothing() {
+    String text =
+        """
+        keep-going: true
+        steps:
+          first: {run: c/first, each: input, with: {n: 1}}
+          second: {run: c/second, each: first/*/n, parallel: 1, with: {m: 1}}
+          merge: {run: c/merge, files: second}
+        """;
+    for (int seed = 0; seed < 20; seed++) {
+      FakeSteps fleet = Runs.fleet(seed, "a", "b", "c");
+      fleet.writes = (item, _) -> !item.equals("b");
+      assertThatThrownBy(() -> run(text, fleet)).hasMessageContaining("no such file: b");
+      assertThat(Runs.tasks(fleet, "second") + Runs.tasks(fleet, "merge"))
+          .isEqualTo("a/n[n] c/n[n]");
+
+      assertThat(run(text, Map.of("until", "first"), fleet).warnings()).isEmpty();
     }
   }
 
@@ -182,9 +205,9 @@ final class SampleRunsTest {
     assertThat(tasks(fleet)).containsEntry("call:A/1.bed", "[1.bed, bam, index/bam] {}");
 
     String parts = VARIANTS.replace("{gather: call}", "[align/*/, call/*/]");
-    assertThatThrownBy(() -> run(parts, fleet(1, "A"))).hasMessageContaining("'{gather: call}'");
+    assertThatThrownBy(() -> run(parts, fleet(1, "A"))).hasMessageContaining("'{gather: call/*/}'");
     FakeSteps second = fleet(1, "A");
-    var _ = run(parts.replace("call/*/]", "{gather: call}]"), second);
+    var _ = run(parts.replace("call/*/]", "{gather: call/*/}]"), second);
     assertThat(tasks(second)).containsEntry("concat:A", "[1.bed/vcf, 2.bed/vcf, bam] {sample=A}");
   }
 
@@ -229,10 +252,10 @@ final class SampleRunsTest {
   }
 
   @Test
-  void optionalSource_withOnlyANearMiss_warns() {
+  void optionalSource_withOnlyANearMiss_failsTheRun() {
     FakeSteps fleet = fleet(1, "A");
     fleet.inputs.add(FakeSteps.file("known.TXT", 1));
-    assertThat(run(VARIANTS, fleet).warnings()).anyMatch(text -> text.contains("upper-case"));
+    assertThatThrownBy(() -> run(VARIANTS, fleet)).hasMessageContaining("upper-case");
   }
 
   @Test
@@ -247,17 +270,14 @@ final class SampleRunsTest {
   }
 
   @Test
-  void set_replacesAnArgument_andWarnsOfANewOneOrAString() {
+  void set_replacesAnArgument_andWarnsOfAString() {
     Runner runner =
-        runner(
-            VARIANTS,
-            Map.of("set", List.of("call.vcf:=[2]", "index.bia=1", "align.bam=0.20")),
-            fleet(1, "A"));
+        runner(VARIANTS, Map.of("set", List.of("call.vcf:=[2]", "align.bam=0.20")), fleet(1, "A"));
     assertThat(runner.upstream().step("call").work().arguments()).containsExactly("vcf:=[2]");
     assertThat(runner.warnings())
-        .satisfiesExactly(
-            first -> assertThat(first).contains("stays a string", "bam:=0.20"),
-            second -> assertThat(second).contains("index.bia adds", "'bai'"));
+        .singleElement()
+        .asString()
+        .contains("stays a string", "bam:=0.20");
   }
 
   @Test
@@ -269,10 +289,8 @@ final class SampleRunsTest {
     }
     assertThatThrownBy(() -> runner(VARIANTS, Map.of("until", "align", "rerun", "call"), fleet(1)))
         .hasMessageContaining("--until stops before the step 'call'");
-    assertThat(runner("steps: {a: {run: c/a}}", Map.of("set", "a.x=1"), fleet(1)).warnings())
-        .singleElement()
-        .asString()
-        .contains("a.x adds an argument");
+    assertThatThrownBy(() -> runner("steps: {a: {run: c/a}}", Map.of("set", "a.x=1"), fleet(1)))
+        .hasMessageContaining("--set a.x: the step has no such argument");
     assertThatThrownBy(() -> runner(VARIANTS, Map.of("set", List.of("call=1")), fleet(1)))
         .hasMessageContaining("STEP.KEY=VALUE");
   }

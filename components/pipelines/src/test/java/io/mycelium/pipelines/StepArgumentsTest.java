@@ -3,6 +3,7 @@ package io.mycelium.pipelines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -10,6 +11,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StepArgumentsTest {
   private static Pipeline with(String fields) {
     return PipelineReader.read("steps:\n  fit: {run: x/y, with: {%s}}".formatted(fields));
+  }
+
+  private static Stream<String> warnings(Pipeline pipeline) {
+    return Stream.concat(pipeline.unsafe().stream(), pipeline.warnings().stream());
   }
 
   private static String arguments(Pipeline pipeline) {
@@ -35,7 +40,7 @@ final class StepArgumentsTest {
           """)
   void surprisingValue_keepsItsType_withAWarning(String fields, String arguments, String warning) {
     assertThat(arguments(with(fields))).isEqualTo(arguments);
-    assertThat(with(fields).warnings()).singleElement().asString().contains(warning);
+    assertThat(warnings(with(fields))).singleElement().asString().contains(warning);
   }
 
   @ParameterizedTest
@@ -55,7 +60,7 @@ final class StepArgumentsTest {
           """)
   void clearValue_hasItsType_withoutAWarning(String fields, String arguments) {
     assertThat(arguments(with(fields))).isEqualTo(arguments);
-    assertThat(with(fields).warnings()).isEmpty();
+    assertThat(warnings(with(fields))).isEmpty();
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -21,12 +22,38 @@ import java.util.stream.Collectors;
 public record FieldVariables(
     Map<String, String> values, Map<String, String> faults, Set<String> unusable) {
   private static final int MAX_VARIABLES = 256;
+  private static final String INPUT = "MYCELIUM_INPUT_";
+  private static final Pattern INPUT_VARIABLE = Pattern.compile(INPUT + "\\w*");
   private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Z0-9]");
   private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
 
+  /** The variables of input fields that a command names. */
+  public static List<String> namedIn(List<String> command) {
+    return INPUT_VARIABLE
+        .matcher(String.join(" ", command))
+        .results()
+        .map(MatchResult::group)
+        .distinct()
+        .toList();
+  }
+
+  /** The variables of the input fields that an operation declares, or that its command names. */
+  public static List<String> readBy(Manifest manifest, String operation) {
+    String declared = manifest.declaration().extras().inputs().get(operation);
+    return declared != null
+        ? OperationInput.parse(declared).stream()
+            .map(input -> INPUT + name(escaped(input.name())))
+            .toList()
+        : manifest
+            .program()
+            .map(program -> program.operations().get(operation))
+            .map(known -> namedIn(known.command()))
+            .orElse(List.of());
+  }
+
   /** A variable for each field: a string's text, or another value's JSON. */
   public static FieldVariables ofInput(byte[] input) {
-    return of("MYCELIUM_INPUT_", InputFields.of(input), "standard input");
+    return of(INPUT, InputFields.of(input), "standard input");
   }
 
   /** A variable for each of a component's settings. */

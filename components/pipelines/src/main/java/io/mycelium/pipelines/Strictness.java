@@ -1,0 +1,11 @@
+package io.mycelium.pipelines;
+
+/** Which warnings fail a run. */
+enum Strictness {
+  /** None does, since the file says {@code strict: false}. */
+  NONE,
+  /** Those do which mean that results may be missing or wrong. This is the default. */
+  UNSAFE,
+  /** All do. */
+  ALL
+}
