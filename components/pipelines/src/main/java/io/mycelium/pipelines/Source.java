@@ -222,11 +222,17 @@ record Source(
     return files(batches).stream().anyMatch(file -> file.name().equals(name));
   }
 
-  /** Whether its step has written no file, and it would not have taken what the items printed. */
+  /**
+   * Whether its step has written no file. What the only task of a step prints may be a log, while
+   * what items print is more likely their result.
+   */
   private boolean hasNothingToMatch(List<Batch> batches) {
     return !step.equals(INPUT)
-        && batches.stream().noneMatch(Batch::hasWritten)
-        && !missesPrinted(batches);
+        && batches.stream()
+            .allMatch(
+                batch ->
+                    !namesStdout()
+                        && (batch.item().isEmpty() ? !batch.hasWritten() : batch.isSilent()));
   }
 
   private boolean missesPrinted(List<Batch> batches) {
@@ -246,7 +252,7 @@ record Source(
     }
     List<String> names =
         batches.stream()
-            .flatMap(batch -> batch.files().stream().map(batch::nameOf))
+            .flatMap(batch -> batch.all().stream().map(batch::nameOf))
             .sorted()
             .toList();
     String problem =

@@ -91,6 +91,17 @@ final class EmptyStepsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"files: count/stdout", "files: count/*/n", "each: count/*/n"})
+  void glob_thatMissesWhatTheItemsHavePrinted_isRefused(String source) {
+    FakeSteps fleet = Runs.fleet(1, "a", "b");
+    fleet.printedBytes = 5;
+    String text = "steps: {count: {run: c/count, each: input}, sum: {run: c/sum, %s}}";
+
+    assertThatThrownBy(() -> Runs.run(text.formatted(source), fleet))
+        .hasMessageContaining("matches none of the files of count, which are a/stdout, b/stdout");
+  }
+
   @Test
   void filter_thatNothingPasses_leavesNothingToDo() {
     for (String sources :

@@ -87,6 +87,45 @@ final class RemediesTest {
     assertThat(Runs.tasks(fleet, "last")).isEqualTo(tasks);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          files: [<'input/*/r'>]       | a/r b/x     | as ('some .*?')   | [a/r]
+          files: [<'input/*.{1,2}'>]   | a.1 a.2 b.1 | as ('some .*?')   | [a.1, a.2, b.1]
+          files: [<'input/{a,b}'>]     | a           | as ('some .*?')   | [a]
+          files: [<input/*.csv>]       | a.csv b.CSV | as ('some .*?')   | [a.csv]
+          each: [<input/*.csv>]        | notes       | write ('.*?')     | ``
+          each: [x: input/l/*, <x: input/r/*>] | l/a r/a | \\., (.*?)]' | a[other/a, x/a]
+          """)
+  void sourceOfTheInputs(String fields, String inputs, String pattern, String tasks) {
+    Supplier<FakeSteps> given = () -> Runs.fleet(1, inputs.split(" ", -1));
+    FakeSteps fleet = given.get();
+
+    var _ =
+        Runs.run(followed("steps: {s: {run: c/s, %s}}".formatted(fields), pattern, given), fleet);
+
+    assertThat(Runs.tasks(fleet, "s")).isEqualTo(tasks);
+  }
+
+  @Test
+  void fileOfARow_thatClashes_movesTheOtherSource() {
+    String text =
+        "steps: {s: {run: c/s, each: [<input/more/*/>, {rows: input/s.csv, name: n, files: f}]}}";
+    FakeSteps fleet = Runs.fleet(1);
+    fleet.inputs =
+        List.of(
+            FakeSteps.file("x", 1),
+            FakeSteps.file("more/a/x", 2),
+            fleet.stored("s.csv", "n,f\na,x\n"));
+
+    var _ = Runs.run(followed(text, "\\., (.*?)]'", () -> fleet), fleet);
+
+    assertThat(Runs.tasks(fleet, "s")).isEqualTo("a[input/x, x]");
+  }
+
   @Test
   void join_withoutACommonName() {
     String text = "steps: {j: {run: c/j, each: [input/l/*, input/r/*]}}";
