@@ -3,7 +3,7 @@ package io.mycelium.cli.bundle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,7 +72,7 @@ final class ShellScriptTest {
   @Test
   void anyText_isReadToItsEnd() {
     String[] parts = "case ~in ~esac ~a~ ~\n~|~;;~(~)~$(~$((~${~}~`~'~\"~\\~<<~#~. ".split("~", -1);
-    Random random = new Random(1);
+    SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 20_000; i++) {
       String script =
           random.ints(12, 0, parts.length).mapToObj(at -> parts[at]).collect(Collectors.joining());
