@@ -52,7 +52,7 @@ final class TaskReproduceTest {
   @Test
   void script_runsTheCommandWithTheNodesVariables_andNoTextBecomesCode() throws Exception {
     publish(
-        "env: {OWN: \"a'b $HOME\"}\nfolders: [scans]",
+        "env: {OWN: \"a'b $HOME\"}\nunreplaced: [HOME]\nshell-errors: ignore\nfolders: [scans]",
         "command: [a=b.sh, $MYCELIUM_INPUT_WORD, '--out=$MYCELIUM_OUTPUTS/x', '']",
         """
         printf '<%s>' "$1" "$MYCELIUM_INPUT_WORD" $# "$OWN" "$LEAK" "$MYCELIUM_TASK.$MYCELIUM_ATTEMPT"

@@ -83,6 +83,7 @@ public record ProgramFolder(
           "folders",
           "devices",
           ShellErrors.FIELD,
+          VariableUse.FIELD,
           "operations");
   private static final List<String> OPERATION_FIELDS =
       List.of(
@@ -202,8 +203,7 @@ public record ProgramFolder(
             "retention",
             text -> declaration.withRetention(Retention.parse(text)),
             declaration);
-    VariableUse variables = new VariableUse(program);
-    notes.addAll(variables.notes());
+    VariableUse variables = new VariableUse(program, root);
     notes.addAll(sandbox.notes());
     return new ProgramFolder(
         bundled(kept, variables, tree, packs),

@@ -3,7 +3,6 @@ package io.mycelium.cli.bundle;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.ProgramVariables;
 import io.mycelium.distribution.extension.HealthCheck;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,8 +10,14 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Dry-runs the node's substitution of variables on a program, to find those that it uses. */
+/**
+ * Dry-runs the node's substitution of variables on a program, to find those that it uses. Refuses a
+ * variable that would stay text, since the program would take its name for the value.
+ */
 final class VariableUse {
+  /** The field that lists the variables which are meant to stay text. */
+  static final String FIELD = "unreplaced";
+
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{?([A-Za-z_][A-Za-z0-9_]*)");
   private static final Set<String> USUAL = Set.of("HOME", "PATH", "TMPDIR");
   private static final Set<String> SHARE = Set.of("MYCELIUM_CPUS", "MYCELIUM_MEMORY_BYTES");
@@ -27,16 +32,24 @@ final class VariableUse {
 
   private final Program plain;
   private final Program packed;
-  private final Set<String> notes = new LinkedHashSet<>();
+  private final List<String> unreplaced;
   private boolean needsPacks;
 
-  /** Takes a program that is not packed. */
-  VariableUse(Program plain) {
+  /** Takes a program that is not packed, and the file that describes it. */
+  VariableUse(Program plain, YamlField root) {
     this.plain = plain;
+    this.unreplaced =
+        root.fields().containsKey(FIELD) ? root.required(FIELD).list("[HOME]") : List.of();
     this.packed =
         new Program(plain.operations(), plain.env(), plain.network(), Set.of(), Map.of(), true);
-    plain.operations().forEach(this::tryOperation);
-    plain.env().forEach((name, value) -> noteLeft("env." + name, value, false, _ -> IN_ENV));
+    YamlField listed = root.required("operations");
+    plain.operations().forEach((name, operation) -> tryOperation(listed.required(name), operation));
+    if (root.fields().containsKey("env")) {
+      root.required("env")
+          .fields()
+          .values()
+          .forEach(field -> refuseLeft(field, field.text(), false, _ -> IN_ENV));
+    }
   }
 
   /** Whether the program uses a variable that is substituted only in packed programs. */
@@ -44,24 +57,19 @@ final class VariableUse {
     return needsPacks;
   }
 
-  /** A line for each variable that stays text or is never set. */
-  List<String> notes() {
-    return List.copyOf(notes);
-  }
-
-  private void tryOperation(String name, Program.Operation operation) {
+  private void tryOperation(YamlField field, Program.Operation operation) {
     HealthCheck health = operation.health();
     int port = health == null ? 0 : 1;
     ProgramVariables before = new ProgramVariables(plain, _ -> VALUE, port);
     ProgramVariables after = new ProgramVariables(packed, _ -> VALUE, port);
     tryCommand(
-        "the command of '%s'".formatted(name),
+        field,
         operation.command(),
         before.command(operation, false),
         after.command(operation, false));
     if (health != null && health.kind() == HealthCheck.Kind.COMMAND) {
       tryCommand(
-          "the health command of '%s'".formatted(name),
+          field.required("health"),
           health.target(),
           before.command(operation, true),
           after.command(operation, true));
@@ -69,30 +77,35 @@ final class VariableUse {
   }
 
   private void tryCommand(
-      String place, List<String> written, List<String> before, List<String> after) {
+      YamlField place, List<String> written, List<String> before, List<String> after) {
     needsPacks |= !before.equals(after);
     for (int i = 0; i < written.size(); i++) {
       Matcher whole = ProgramVariables.WHOLE_WORD.matcher(written.get(i));
       if (whole.matches() && !whole.group(1).startsWith(INPUT) && !isKnown(whole.group(1))) {
-        notes.add(
-            "warning: $%s in %s is none of Mycelium's variables, so it can't start: correct the name."
-                .formatted(whole.group(1), place));
+        throw place.refusal(
+            "$%s is none of Mycelium's variables, so the command can't start: correct the name"
+                .formatted(whole.group(1)));
       }
       if (!ProgramVariables.isShellScript(written, i)) {
         boolean isScript = ProgramVariables.isScript(written, i);
-        noteLeft(place, after.get(i), isScript, name -> why(name, isScript));
+        refuseLeft(place, after.get(i), isScript, name -> why(name, isScript));
       }
     }
   }
 
-  private void noteLeft(String place, String text, boolean isScript, UnaryOperator<String> why) {
+  private void refuseLeft(
+      YamlField place, String text, boolean isScript, UnaryOperator<String> why) {
     Matcher left = REFERENCE.matcher(text);
     while (left.find()) {
       String name = left.group(1);
-      if (name.startsWith(OURS)
-          || name.equals(PORT)
-          || (!isScript && (USUAL.contains(name) || plain.env().containsKey(name)))) {
-        notes.add("warning: $%s in %s stays text: %s.".formatted(name, place, why.apply(name)));
+      boolean isVariable =
+          name.startsWith(OURS)
+              || name.equals(PORT)
+              || (!isScript && (USUAL.contains(name) || plain.env().containsKey(name)));
+      if (isVariable && !unreplaced.contains(name)) {
+        throw place.refusal(
+            "$%s would stay text: %s. If the program expands it itself, add the top-level field '%s: [%s]'"
+                .formatted(name, why.apply(name), FIELD, name));
       }
     }
   }

@@ -88,6 +88,7 @@ final class ProgramFolderTest {
           "  b c: {command: [sh]}" | line 5, field 'operations.b c'
           "  b: {command: [./gone]}" | './gone' is no file in
           "  b: {command: [component.yaml]}" | is not executable: run chmod +x
+          "  b: {command: [a, $MYCELIUM_OUTPUT]}" | line 5, field 'operations.b': $MYCELIUM_OUTPUT is none of
           "  b: {command: [sh}" | line 5: expected ',' or ']'
           """)
   void wrongLine_isNamedWithItsField(String line, String message) {
@@ -249,24 +250,42 @@ final class ProgramFolderTest {
       quoteCharacter = '"',
       textBlock =
           """
-          command: [a, $MYCELIUM_STATE/x, $MYCELIUM_INPUT_A, -p$PORT, $1]  | false |
-          command: [sh, -c, 'ls $MYCELIUM_STATE $MYCELIUM_INPUT_A']        | false |
-          command: [a, --out=$MYCELIUM_OUTPUTS/x]                          | true  |
-          command: [a], health: {command: [b, '${MYCELIUM_STATE}']}        | true  |
-          command: [a, -n$MYCELIUM_INPUT_A]                                | false | only as a whole word
-          command: [a, 'b $MYCELIUM_STATE']                                | false | a word with spaces
-          command: [a, $HOME/b]                                            | false | $HOME in the command of 'b' stays text
-          command: [a, -o$MYCELIUM_OUTPUT]                                 | false | stays text: it is none of
-          command: [a, $MYCELIUM_OUTPUT]                                   | false | so it can't start
-          "command: [a]}\\nenv: {A: $MYCELIUM_STATE/a"                       | false | nothing is replaced in env
-          "command: [a]}\\nenv: {A: $PORT"                                   | false | $PORT in env.A stays text
+          command: [a, $MYCELIUM_STATE/x, $MYCELIUM_INPUT_A, -p$PORT, $1]  | false
+          command: [sh, -c, 'ls $MYCELIUM_STATE $MYCELIUM_INPUT_A']        | false
+          command: [a, --out=$MYCELIUM_OUTPUTS/x]                          | true
+          command: [a], health: {command: [b, '${MYCELIUM_STATE}']}        | true
           """)
-  void variable_isReplacedOrNamed(String operation, boolean packed, String note)
+  void variable_thatIsReplaced_needsPacksOnlyInsideAWord(String operation, boolean packed)
       throws IOException {
-    String yaml = PLAIN + "  b: {" + operation.replace("\\n", "\n") + "}";
+    String yaml = PLAIN + "  b: {" + operation + "}";
 
     assertThat(read(yaml).declaration().extras().unpacked() != null).isEqualTo(packed);
-    assertThat(notes(yaml)).hasSize(note == null ? 0 : 1).allMatch(line -> line.contains(note));
+    assertThat(notes(yaml)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          "  b: {command: [a, -n$MYCELIUM_INPUT_A]}"          | MYCELIUM_INPUT_A | only as a whole word
+          "  b: {command: [a, -j$MYCELIUM_CPUS]}"             | MYCELIUM_CPUS    | only as a whole word
+          "  b: {command: [a, 'b $MYCELIUM_STATE']}"          | MYCELIUM_STATE   | a word with spaces
+          "  b: {command: [a, $HOME/b]}"                      | HOME             | 'operations.b': $HOME would stay text
+          "  b: {command: [a], health: {command: [b, $HOME]}}" | HOME            | 'operations.b.health': $HOME
+          "  b: {command: [a, -o$MYCELIUM_OUTPUT]}"           | MYCELIUM_OUTPUT  | it is none of
+          env: {A: $MYCELIUM_STATE/a}                         | MYCELIUM_STATE   | nothing is replaced in env
+          env: {A: $PORT}                                     | PORT             | 'env.A': $PORT would stay text
+          """)
+  void variable_thatStaysText_isRefused_unlessTheFileListsIt(String line, String name, String why)
+      throws IOException {
+    String remedy = "unreplaced: [%s]".formatted(name);
+
+    assertThatThrownBy(() -> read(PLAIN + line))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContainingAll("line 5", why, remedy);
+    assertThat(notes(PLAIN + line + "\n" + remedy)).isEmpty();
   }
 
   private List<String> notes(String yaml) throws IOException {

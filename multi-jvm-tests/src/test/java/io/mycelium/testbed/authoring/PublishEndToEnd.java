@@ -120,7 +120,10 @@ final class PublishEndToEnd {
     Path folder = fleet.work().resolve("project");
     verbs.done("init", folder.toString());
     program("project", "[node_modules/.bin/tool, --out=$MYCELIUM_OUTPUTS/x]");
-    Files.writeString(folder.resolve("component.yaml"), "env: {DB: $MYCELIUM_STATE/db}", APPEND);
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        "env: {DB: $MYCELIUM_STATE/db}\nunreplaced: [MYCELIUM_STATE]",
+        APPEND);
     Files.writeString(folder.resolve(".env"), "A=1");
     Files.writeString(folder.resolve("données"), "first");
     Path bin = Files.createDirectories(folder.resolve("node_modules/.bin"));
