@@ -176,7 +176,10 @@ public interface Steps {
   /** Stores a list on two nodes. */
   Entry write(TaskId run, byte[] list);
 
-  /** Checks a step, and chooses its version; that of an earlier attempt, if one has recorded it. */
+  /**
+   * Checks a step, and chooses its releases and settings. All attempts of the run keep these once
+   * it has started a task, so resolve all steps before that.
+   */
   Resolved resolve(TaskId run, Step step);
 
   /**

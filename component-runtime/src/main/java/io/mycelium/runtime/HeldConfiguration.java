@@ -11,17 +11,31 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The settings of one component in memory, all of which can be replaced while it runs. */
 public final class HeldConfiguration implements Configuration {
   private record Present(long revision, Map<String, String> values) {}
 
   private final List<Consumer<Configuration>> listeners = new CopyOnWriteArrayList<>();
+  private final UnaryOperator<Map<String, String>> withLive;
   private volatile Present present;
 
   /** Creates the configuration; the values must pass {@link #checked}. */
   public HeldConfiguration(Map<String, String> values) {
-    present = new Present(1, checked(values));
+    this(values, _ -> values);
+  }
+
+  /** The same for a node with live settings; see {@link #valuesWith}. */
+  public HeldConfiguration(
+      Map<String, String> values, UnaryOperator<Map<String, String>> withLive) {
+    this.present = new Present(1, checked(values));
+    this.withLive = withLive;
+  }
+
+  /** The settings that the component would have on this node, were these the live ones. */
+  public Map<String, String> valuesWith(Map<String, String> live) {
+    return withLive.apply(live);
   }
 
   /**

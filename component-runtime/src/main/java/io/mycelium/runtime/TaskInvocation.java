@@ -2,7 +2,9 @@ package io.mycelium.runtime;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to run.
@@ -20,6 +22,7 @@ import java.util.Optional;
  * @param submitter whose turn it takes if it has to wait on the node; empty if that is unknown
  * @param job the job within that submitter's turn; empty for none
  * @param milliCpus the thousandths of processors that it has reserved
+ * @param settings the only ones that its program sees; null to follow the component's
  */
 public record TaskInvocation(
     TaskId task,
@@ -34,7 +37,8 @@ public record TaskInvocation(
     boolean standing,
     String submitter,
     String job,
-    int milliCpus) {
+    int milliCpus,
+    @Nullable Map<String, String> settings) {
   /** Receives a task's updates, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** The task's progress; throttled. */
@@ -105,7 +109,7 @@ public record TaskInvocation(
       boolean standing) {
     this(
         task, attempt, operation, input, listener, folders, priority, port, isCheck, standing, "",
-        "", 0);
+        "", 0, null);
   }
 
   /** An attempt without a port. */
@@ -146,7 +150,7 @@ public record TaskInvocation(
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
-        submitter, job, milliCpus);
+        submitter, job, milliCpus, settings);
   }
 
   /** A copy for the next item of its batch. */
@@ -164,6 +168,7 @@ public record TaskInvocation(
         standing,
         submitter,
         job,
-        milliCpus);
+        milliCpus,
+        settings);
   }
 }

@@ -58,6 +58,8 @@ public enum Feature {
   HUGE_FILES("0.4.0", "a file of more than 10 GiB"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
   ANNOUNCED_STANDING("0.4.0", "the announcement of a worker's standing", Scope.MEMBERS),
+
+  BASELINES("0.5.0", "keeping the releases and settings of a job or a run"),
   ;
 
   /** Which nodes need the version, and whether a use keeps older programs out afterwards. */

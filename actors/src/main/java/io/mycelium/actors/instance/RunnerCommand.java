@@ -2,6 +2,7 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import java.util.List;
@@ -31,6 +32,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param lane whose turn it takes among the attempts that wait on the node
    * @param batch whether its input is a batch of a job's items
    * @param adoption null if the attempt must end with its node's incarnation
+   * @param baseline has the attempt's settings; null for the current ones
    */
   record Start(
       Lease lease,
@@ -47,7 +49,8 @@ public sealed interface RunnerCommand extends WireMessage {
       boolean standing,
       Lane lane,
       boolean batch,
-      @Added @Nullable AdoptionTerms adoption)
+      @Added @Nullable AdoptionTerms adoption,
+      @Added @Nullable Baseline baseline)
       implements RunnerCommand {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Start {
@@ -82,6 +85,7 @@ public sealed interface RunnerCommand extends WireMessage {
           false,
           Lane.NONE,
           false,
+          null,
           null);
     }
 
@@ -94,7 +98,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       this(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false, Lane.NONE,
-          false, null);
+          false, null, null);
     }
 
     /** The run of a resident that a worker without a link starts by itself. */
@@ -106,7 +110,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       return new Start(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true, Lane.NONE,
-          false, null);
+          false, null, null);
     }
   }
 

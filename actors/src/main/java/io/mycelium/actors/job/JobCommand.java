@@ -1,8 +1,11 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.body.Baseline;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of {@link JobActor}. Every command may be repeated. */
 public sealed interface JobCommand extends WireMessage {
@@ -12,8 +15,14 @@ public sealed interface JobCommand extends WireMessage {
   /** Cancels the open items, and starts no others. */
   record Cancel(Submitter by, ActorRef<JobReply> replyTo) implements JobCommand {}
 
-  /** Runs the items of an ended job that have not succeeded. */
-  record Retry(Submitter by, ActorRef<JobReply> replyTo) implements JobCommand {}
+  /** Runs the items of an ended job that have not succeeded, with this baseline if any. */
+  record Retry(Submitter by, ActorRef<JobReply> replyTo, @Added @Nullable Baseline baseline)
+      implements JobCommand {
+    /** A retry that keeps the baseline. */
+    public Retry(Submitter by, ActorRef<JobReply> replyTo) {
+      this(by, replyTo, null);
+    }
+  }
 
   /** Asks for the state. */
   record Describe(ActorRef<JobReply> replyTo) implements JobCommand {}

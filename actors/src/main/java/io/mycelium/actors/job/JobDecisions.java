@@ -47,8 +47,8 @@ final class JobDecisions {
         : Verdict.refused("has ended, so there is nothing to cancel");
   }
 
-  static Verdict retry(JobState state, Submitter by) {
-    if (state.submitted() == null || by.equals(state.retriedBy())) {
+  static Verdict retry(JobState state, JobEvent.Retried request) {
+    if (state.submitted() == null || request.by().equals(state.retriedBy())) {
       return Verdict.of();
     }
     if (state.isOpen()) {
@@ -56,7 +56,7 @@ final class JobDecisions {
     }
     return state.status() == JobState.Status.SUCCEEDED
         ? Verdict.refused("has succeeded, so there is nothing to retry")
-        : Verdict.of(new JobEvent.Retried(by));
+        : Verdict.of(request);
   }
 
   /** Records the ends that are known of open items, and the job's end with the last. */

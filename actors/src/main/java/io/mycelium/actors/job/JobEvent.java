@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.task.body.Baseline;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +56,19 @@ public sealed interface JobEvent {
   @EventType(name = "job.ended", openness = Openness.CLOSED)
   record Ended() implements JobEvent {}
 
-  /** The items that have not succeeded run again. */
-  @EventType(name = "job.retried", openness = Openness.OPENED)
-  record Retried(Submitter by) implements JobEvent {}
+  /** The items that have not succeeded run again, with another baseline unless that is null. */
+  @EventType(name = "job.retried", version = 2, baseVersion = 1, openness = Openness.OPENED)
+  record Retried(Submitter by, @Added @Nullable Baseline baseline) implements JobEvent, Extensible {
+    /** A retry that keeps the baseline. */
+    public Retried(Submitter by) {
+      this(by, null);
+    }
+
+    @Override
+    public boolean usesAddedFields() {
+      return baseline != null;
+    }
+  }
 
   /** An item that reuses work, and the N of its task {@code step.KEY.N}; 0 without a task. */
   record Step(int item, int number) {}

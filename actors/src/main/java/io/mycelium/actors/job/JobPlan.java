@@ -83,7 +83,8 @@ public record JobPlan(
         || uploadUntil != null
         || batch() > 1
         || options.afterJob() != null
-        || options.reuse() != null;
+        || options.reuse() != null
+        || options.baseline() != null;
   }
 
   /** The number of items. */
@@ -113,8 +114,8 @@ public record JobPlan(
   }
 
   /** The plan without the facts of the moment of its submission. */
-  JobPlan asRequested() {
-    return new JobPlan(template, pages, parallel, webhook, null, null, keys);
+  public JobPlan asRequested() {
+    return new JobPlan(template.withBaseline(null), pages, parallel, webhook, null, null, keys);
   }
 
   /** The key of an item's decrypted task, in a job that has a recipe. */

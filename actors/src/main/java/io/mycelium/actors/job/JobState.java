@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Folding;
+import io.mycelium.actors.task.body.Baseline;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of {@link JobActor}.
  *
- * @param submitted null while there is no such job
+ * @param submitted null while there is no such job; has the baseline of the latest retry
  * @param retriedBy the latest retry; null before the first
  * @param cancelledBy null unless the job was cancelled since its submission or latest retry
  * @param failures the first failures since then
@@ -77,9 +78,18 @@ public record JobState(
       case JobEvent.CancelRequested(var by) ->
           new JobState(submitted, retriedBy, by, items, failures, width);
       case JobEvent.Ended() -> this;
-      case JobEvent.Retried(var by) ->
-          new JobState(submitted, by, null, items.rewound(), List.of(), width).filled();
+      case JobEvent.Retried(var by, var baseline) ->
+          new JobState(submittedWith(baseline), by, null, items.rewound(), List.of(), width)
+              .filled();
     };
+  }
+
+  private JobEvent.Submitted submittedWith(@Nullable Baseline baseline) {
+    JobEvent.Submitted first = Objects.requireNonNull(submitted);
+    return baseline == null
+        ? first
+        : new JobEvent.Submitted(
+            plan().with(plan().template().withBaseline(baseline)), first.by(), first.time());
   }
 
   private JobState filled() {

@@ -2,6 +2,7 @@ package io.mycelium.actors.placement;
 
 import io.mycelium.actors.placement.FleetView.Besides;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.NetworkTask.Need;
 import io.mycelium.api.NodeId;
@@ -9,6 +10,7 @@ import io.mycelium.api.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The releases that a task loads on one node, by the rules of the fleet for that node. */
 public sealed interface Loads {
@@ -47,7 +49,28 @@ public sealed interface Loads {
     for (int i = 0; i < newest.size(); i++) {
       named.add(view.takenOn(node, newest.get(i), body.loads().get(i).range()));
     }
-    return of(node, named, view);
+    return of(node, named, body.baseline(), view);
+  }
+
+  /** These releases with the dependencies of a baseline, or with the current ones without one. */
+  static Loads of(
+      NodeId node,
+      List<ReleaseFacts> named,
+      @Nullable Baseline baseline,
+      FleetView.ReleaseView view) {
+    if (baseline == null) {
+      return of(node, named, view);
+    }
+    List<ReleaseFacts> releases = new ArrayList<>(named);
+    for (Need need : baseline.dependencies()) {
+      Optional<ReleaseFacts> release = view.resolve(need.component(), need.range());
+      if (release.isEmpty()) {
+        return new Not(
+            Placement.noRelease(need, view), view.hasUsable(need.component(), need.range()));
+      }
+      releases.add(release.get());
+    }
+    return new These(releases, baseline.dependencies());
   }
 
   /** These releases on a node, with their dependencies. */

@@ -4,6 +4,8 @@ import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetView.Besides;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.release.PolicyCache;
+import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.actors.task.body.NetworkTask.Need;
 import io.mycelium.actors.version.CompatibilityMatrix;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.DependencyResolver;
@@ -172,7 +174,35 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
             .allMatch(each -> bound(each.getKey(), node).equals(each.getValue()));
   }
 
-  private VersionBound bound(ComponentId component, NodeId node) {
+  /** Why the log or the update rules no longer allow one of a baseline's releases on a node. */
+  public Optional<String> objection(NodeId node, ComponentId own, Baseline baseline) {
+    return baseline.releases(own).stream()
+        .flatMap(
+            need ->
+                objection(node, need, baseline.aboveBound() && need.component().equals(own))
+                    .stream())
+        .findFirst();
+  }
+
+  private Optional<String> objection(NodeId node, Need need, boolean aboveBound) {
+    ComponentId component = need.component();
+    VersionBound bound = bound(component, node);
+    return whyNone(component, need.range())
+        .map(why -> component + " " + why)
+        .or(
+            () ->
+                resolve(component, need.range())
+                    .map(ReleaseFacts::version)
+                    .filter(
+                        version -> !bound.allows(version) && !(aboveBound && bound.pin() == null))
+                    .map(
+                        version ->
+                            "%s %s can't be used: %s is %s"
+                                .formatted(component, version, component, bound)));
+  }
+
+  /** The versions of a component that the update rules allow on a node. */
+  public VersionBound bound(ComponentId component, NodeId node) {
     VersionBound bound = policies.rules(component).rules().boundOn(node);
     return bound.equals(VersionBound.NONE) || !registry.hasOnlyImages(component)
         ? bound

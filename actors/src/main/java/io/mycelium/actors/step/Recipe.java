@@ -2,6 +2,8 @@ package io.mycelium.actors.step;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.actors.event.Added;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a key that all tasks of one operation share.
@@ -28,6 +31,8 @@ import java.util.stream.Stream;
  * @param leftOut the inputs of the component that no key covers, in words
  * @param byNode whether its bundle, folders, devices or settings differ between nodes, so that the
  *     key has a task's placement options
+ * @param baseline what its tasks run with, and no part of the key; null before all nodes can keep
+ *     one
  */
 public record Recipe(
     ComponentId component,
@@ -35,13 +40,30 @@ public record Recipe(
     Digest content,
     Digest settings,
     List<String> leftOut,
-    boolean byNode) {
+    boolean byNode,
+    @Added @Nullable Baseline baseline) {
   /** The salt of erasable work, which so shares no task with plain work. */
   public static final String ERASABLE = "erasable";
 
   /** Copies the list. */
   public Recipe {
     leftOut = List.copyOf(leftOut);
+  }
+
+  /** A recipe whose tasks take the dependencies and settings that are current at their start. */
+  public Recipe(
+      ComponentId component,
+      Version version,
+      Digest content,
+      Digest settings,
+      List<String> leftOut,
+      boolean byNode) {
+    this(component, version, content, settings, leftOut, byNode, null);
+  }
+
+  /** The same recipe with another baseline, or with none. */
+  public Recipe with(@Nullable Baseline other) {
+    return new Recipe(component, version, content, settings, leftOut, byNode, other);
   }
 
   /** The key of work; only work with the same {@code salt} shares it. */
@@ -63,7 +85,8 @@ public record Recipe(
   /** The task for this work, which runs exactly this version. */
   public NetworkTask task(Work work) {
     return new NetworkTask.RunComponent(
-        component, VersionRange.exactly(version), work.with(work.options().unbatched()));
+            component, VersionRange.exactly(version), work.with(work.options().unbatched()))
+        .withBaseline(baseline);
   }
 
   /**

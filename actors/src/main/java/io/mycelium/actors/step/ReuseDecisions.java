@@ -104,6 +104,10 @@ public final class ReuseDecisions {
         .equals(recipe.content())) {
       return Optional.of("the earlier task ran with other dependencies");
     }
+    if (task.first().body().baseline() != null
+        && ran.of(task.leases().getFirst()).filter(is -> is.traits().program()).isPresent()) {
+      return Optional.empty();
+    }
     long fromMs = Objects.requireNonNull(settings.floorKey(task.startedMs() - SETTLE.toMillis()));
     return settings.subMap(fromMs, true, Math.max(fromMs, task.changedMs()), true).values().stream()
             .allMatch(recipe.settings()::equals)

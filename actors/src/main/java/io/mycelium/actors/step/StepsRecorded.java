@@ -1,20 +1,41 @@
 package io.mycelium.actors.step;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.api.Steps;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * The steps of a run that have changed; the only event of a {@link StepLogActor}.
  *
  * @param attempt the run's attempt; each one records all steps anew
  * @param request identifies the submission or retry of the run
+ * @param recipes those that steps keep until the request ends; the first for a step counts
  */
-@EventType(name = "run.steps-recorded")
-public record StepsRecorded(long attempt, String request, List<Step> steps) {
-  /** Copies the list. */
+@EventType(name = "run.steps-recorded", version = 2, baseVersion = 1)
+public record StepsRecorded(
+    long attempt, String request, List<Step> steps, @Added Map<String, Recipe> recipes)
+    implements Extensible {
+  /** Copies the collections. */
   public StepsRecorded {
     steps = List.copyOf(steps);
+    recipes =
+        Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(recipes, Map.of())));
+  }
+
+  /** The progress of steps. */
+  public StepsRecorded(long attempt, String request, List<Step> steps) {
+    this(attempt, request, steps, Map.of());
+  }
+
+  @Override
+  public boolean usesAddedFields() {
+    return !recipes.isEmpty();
   }
 
   /** See {@link io.mycelium.api.Steps.Progress}. */

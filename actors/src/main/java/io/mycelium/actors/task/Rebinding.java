@@ -36,7 +36,8 @@ final class Rebinding {
             .flatMap(lease -> view.releases().resolve(lease.component(), exactly(lease)).stream())
             .toList();
     return run.size() == running.order().body().loads().size()
-            && Loads.of(running.node(), run, view.releases()) instanceof Loads.These these
+            && Loads.of(running.node(), run, running.order().body().baseline(), view.releases())
+                instanceof Loads.These these
             && !these.besides().equals(running.besides())
         ? List.of(new TaskEvent.Rebound(running.attempt(), these.besides(), running.leases()))
         : List.of();

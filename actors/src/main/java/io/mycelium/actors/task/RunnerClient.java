@@ -61,7 +61,8 @@ final class RunnerClient {
             TaskOrigin.Endless.isSubmittedWith(running.order().cause()),
             running.order().lane(),
             work.options().batch() != null,
-            ports.adoptionRules().terms(running)));
+            ports.adoptionRules().terms(running),
+            work.options().baseline()));
   }
 
   /** Repeats the order that resumes an adopted attempt, which a recovery may have left unsent. */

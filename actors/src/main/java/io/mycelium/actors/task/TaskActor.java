@@ -12,6 +12,7 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskReply.Refused;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
@@ -163,11 +164,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.Withdraw order ->
           carry(state, isArchived() ? List.of() : content.withdraw(state, order))
               .thenReply(order.replyTo()::tell, this::described);
-      case TaskCommand.Retry(_, var replyTo) when isArchived() ->
+      case TaskCommand.Retry(_, var replyTo, _) when isArchived() ->
           Decision.reply(replyTo::tell, ArchivedTask.notRetried(task));
-      case TaskCommand.Retry(var cause, var replyTo) ->
+      case TaskCommand.Retry(var cause, var replyTo, var baseline) ->
           state instanceof TaskState.Known known
-              ? admit(state, retry(known, cause), replyTo)
+              ? admit(state, retry(known, cause, baseline), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
       case TaskCommand.NodeEnded ended -> nodeEnded(state, ended);
       case TaskCommand.Move(var from, _, var replyTo) ->
@@ -256,8 +257,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     };
   }
 
-  private TaskDecisions.Submission retry(TaskState.Known task, Cause cause) {
-    TaskDecisions.Submission retry = content.retry(task, cause, queue.view());
+  private TaskDecisions.Submission retry(
+      TaskState.Known task, Cause cause, @Nullable Baseline baseline) {
+    TaskDecisions.Submission retry = content.retry(task, cause, baseline, queue.view());
     boolean mustWait =
         !cause.command().equals(TaskCommand.Retry.FORCED)
             && continuing.mayRun(ports.clock().instant(), queue.view());

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -55,9 +56,15 @@ public sealed interface TaskCommand extends WireMessage {
   }
 
   /** Runs a failed or cancelled task again; a repetition with the same cause changes nothing. */
-  record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {
+  record Retry(Cause cause, ActorRef<TaskReply> replyTo, @Added @Nullable Baseline baseline)
+      implements TaskCommand {
     /** The command in the cause of a retry that does not wait for the time of on-cut-off. */
     public static final String FORCED = "forced-retry";
+
+    /** A retry that keeps the task's baseline; otherwise the given one replaces it. */
+    public Retry(Cause cause, ActorRef<TaskReply> replyTo) {
+      this(cause, replyTo, null);
+    }
   }
 
   /** Moves the task off a drained node if another can run it; repeatable, returns a description. */

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.BodyDigest;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
@@ -161,8 +162,11 @@ final class TaskContent {
         && !known.order().bodyDigest().equals(BodyDigest.of(order.body()));
   }
 
-  TaskDecisions.Submission retry(TaskState.Known state, Cause cause, FleetView view) {
-    return isErased() ? erased(TaskReply.Reason.ENDED) : TaskDecisions.retry(state, cause, view);
+  TaskDecisions.Submission retry(
+      TaskState.Known state, Cause cause, @Nullable Baseline baseline, FleetView view) {
+    return isErased()
+        ? erased(TaskReply.Reason.ENDED)
+        : TaskDecisions.retry(state, cause, baseline, view);
   }
 
   private TaskDecisions.Submission erased(TaskReply.Reason reason) {

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.BodyDigest;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
@@ -103,7 +104,8 @@ final class TaskDecisions {
   }
 
   /** A failed or cancelled task waits again, and is placed in the same write if possible. */
-  static Submission retry(TaskState.Known state, Cause cause, FleetView view) {
+  static Submission retry(
+      TaskState.Known state, Cause cause, @Nullable Baseline baseline, FleetView view) {
     TaskId task = state.order().task();
     if (state.order().cause().equals(cause.withTask(task))) {
       return new Submission.Same();
@@ -115,11 +117,11 @@ final class TaskDecisions {
           "task %s has %s; only a failed or cancelled task can be retried"
               .formatted(task, state instanceof TaskState.Open ? "not ended" : "succeeded"));
     }
-    if (Placement.of(task, ended.order().body(), view, Set.of())
+    if (Placement.of(task, ended.order().bodyWith(baseline), view, Set.of())
         instanceof Placement.NoRelease(String text, boolean own)) {
       return new Submission.Refused(TaskReply.Reason.NO_RELEASE, text, own);
     }
-    TaskEvent retried = new TaskEvent.Retried(ended.attempt(), cause.withTask(task));
+    TaskEvent retried = new TaskEvent.Retried(ended.attempt(), cause.withTask(task), baseline);
     return new Submission.New(andPlaced(state, List.of(retried), view));
   }
 
@@ -131,6 +133,22 @@ final class TaskDecisions {
             && placement(waiting, view) instanceof Placement.Here here
         ? List.of(placed(waiting.attempt() + 1, here))
         : List.of();
+  }
+
+  /**
+   * Fails a waiting task if a release of its baseline is withdrawn, since no other can take its
+   * place. A release that this node has yet to hear of is not withdrawn.
+   */
+  static Optional<TaskEvent> withdrawn(TaskState.Waiting waiting, FleetView.ReleaseView view) {
+    NetworkTask body = waiting.order().body();
+    return Stream.ofNullable(body.baseline())
+        .flatMap(baseline -> baseline.releases(body.loads().getFirst().component()).stream())
+        .flatMap(
+            need ->
+                view.whyNone(need.component(), need.range()).stream()
+                    .map(why -> Baseline.lost(need.component() + " " + why)))
+        .findFirst()
+        .map(why -> failed(waiting.attempt(), FailureCode.LOAD_FAILED, why));
   }
 
   /** The node for a waiting task, or the reasons why there is none. */

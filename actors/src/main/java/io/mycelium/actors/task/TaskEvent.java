@@ -8,6 +8,7 @@ import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -192,8 +193,19 @@ public sealed interface TaskEvent {
    * @param attempt the number of the last attempt; numbering continues from there
    * @param cause the cause of the events that follow
    */
-  @EventType(name = "task.retried", version = 1, openness = Openness.OPENED)
-  record Retried(long attempt, Cause cause) implements TaskEvent {}
+  @EventType(name = "task.retried", version = 2, baseVersion = 1, openness = Openness.OPENED)
+  record Retried(long attempt, Cause cause, @Added @Nullable Baseline baseline)
+      implements TaskEvent, Extensible {
+    /** A retry that keeps the task's baseline; otherwise the given one replaces it. */
+    public Retried(long attempt, Cause cause) {
+      this(attempt, cause, null);
+    }
+
+    @Override
+    public boolean usesAddedFields() {
+      return baseline != null;
+    }
+  }
 
   /**
    * The task may have crashed its node: it was running when the node died, and had lost an attempt

@@ -6,6 +6,7 @@ import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.ComponentId;
@@ -91,8 +92,14 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       return TaskOrigin.of(task, cause);
     }
 
-    private Order retried(Cause by) {
-      return new Order(task, body, bodyDigest, by, List.of(), logs, awaited, null, List.of());
+    /** The body of a retry, which may bring another baseline. */
+    NetworkTask bodyWith(@Nullable Baseline baseline) {
+      return baseline == null ? body : body.withBaseline(baseline);
+    }
+
+    private Order retried(Cause by, @Nullable Baseline baseline) {
+      return new Order(
+          task, bodyWith(baseline), bodyDigest, by, List.of(), logs, awaited, null, List.of());
     }
 
     int retriesUsed() {
@@ -421,10 +428,10 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
         return new Ended(
             order.with(log), attempt, outcome, reason, result, suspicion, outputs, version, code);
       }
-      return event instanceof TaskEvent.Retried(long number, Cause cause)
+      return event instanceof TaskEvent.Retried(long number, Cause cause, var baseline)
               && number == attempt
               && outcome != Outcome.SUCCEEDED
-          ? new Waiting(order.retried(cause), attempt, Losses.NONE.suspecting(suspicion))
+          ? new Waiting(order.retried(cause, baseline), attempt, Losses.NONE.suspecting(suspicion))
           : refuse(event);
     }
   }

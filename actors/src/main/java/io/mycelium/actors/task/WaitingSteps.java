@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Takes a waiting task through its predecessors, its time, its backoff and the queue. */
 final class WaitingSteps {
@@ -64,6 +65,10 @@ final class WaitingSteps {
     if (placement instanceof Placement.Here here) {
       recovered = false;
       return List.of(TaskDecisions.placed(waiting.attempt() + 1, here));
+    }
+    Optional<TaskEvent> failure = TaskDecisions.withdrawn(waiting, view.releases());
+    if (failure.isPresent()) {
+      return List.of(failure.get());
     }
     List<NodeId> full = placement instanceof Placement.Nowhere nowhere ? nowhere.full() : List.of();
     queue.awaitRoom(waiting, full, sinceMs);

@@ -12,10 +12,13 @@ import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -212,6 +215,11 @@ final class JobActorTest {
     Golden.verify(
         JobActor.EVENTS,
         new JobEvent.ItemsEnded(List.of(0, 1), List.of(), 1, List.of(new JobEvent.Step(1, 2))));
+    Golden.verify(
+        JobActor.EVENTS,
+        new JobEvent.Retried(
+            Jobs.ADA,
+            new Baseline(Version.parse("1.0.0"), false, List.of(), Map.of("c:a on all", "1"))));
     Golden.verify(JobActor.STATES, state);
     Golden.verify(ItemPageActor.EVENTS, PAGE);
     Golden.verify(ItemPageActor.EVENTS, new ItemPage(PAGE.items(), "random"));

@@ -62,7 +62,10 @@ final class JobDecisionsTest {
         if (open.isEmpty()) {
           job =
               after(
-                  job, JobDecisions.retry(job, new Submitter("bob", "ADMIN", "r" + step)).events());
+                  job,
+                  JobDecisions.retry(
+                          job, new JobEvent.Retried(new Submitter("bob", "ADMIN", "r" + step)))
+                      .events());
         } else if (random.nextInt(20) == 0) {
           job = after(job, JobDecisions.cancel(job, Jobs.ADA).events());
         } else {
@@ -103,10 +106,13 @@ final class JobDecisionsTest {
   void requests_areRepeatable_andRefusedInTheWrongState() {
     JobState open = Jobs.submitted(1, 1);
     JobState failed = after(open, JobDecisions.collect(open, Map.of(0, Launch.failed("no"))));
-    JobState retried = after(failed, JobDecisions.retry(failed, Jobs.ADA).events());
+    JobState retried =
+        after(failed, JobDecisions.retry(failed, new JobEvent.Retried(Jobs.ADA)).events());
 
-    assertThat(JobDecisions.retry(retried, Jobs.ADA)).isEqualTo(JobDecisions.Verdict.of());
-    assertThat(JobDecisions.retry(open, Jobs.ADA).refusal()).contains("has not ended");
+    assertThat(JobDecisions.retry(retried, new JobEvent.Retried(Jobs.ADA)))
+        .isEqualTo(JobDecisions.Verdict.of());
+    assertThat(JobDecisions.retry(open, new JobEvent.Retried(Jobs.ADA)).refusal())
+        .contains("has not ended");
     assertThat(JobDecisions.cancel(failed, Jobs.ADA).refusal()).contains("has ended");
     assertThat(
             JobDecisions.submit(

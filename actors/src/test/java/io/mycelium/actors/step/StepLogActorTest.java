@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -68,6 +75,19 @@ final class StepLogActorTest {
   @Test
   void eventsAndMessages_keepTheirForm() {
     Golden.verify(StepLogActor.EVENTS, recorded(1, "a", "ran"));
+    Version version = Version.parse("1.0.0");
+    var library = new NetworkTask.Need(new ComponentId("library"), VersionRange.exactly(version));
+    Recipe recipe =
+        new Recipe(
+            new ComponentId("books"),
+            version,
+            Envelope.GENESIS,
+            Envelope.GENESIS,
+            List.of(),
+            false,
+            new Baseline(version, false, List.of(library), Map.of("books:a on all", "1")));
+    Golden.verify(
+        StepLogActor.EVENTS, new StepsRecorded(1, "request", List.of(), Map.of("count", recipe)));
     Golden.verify(StepLogActor.STATES, new StepLogActor.Count(3));
     RoundTrips.verify(
         ACTORS.system(),

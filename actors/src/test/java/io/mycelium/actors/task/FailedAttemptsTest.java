@@ -51,7 +51,7 @@ final class FailedAttemptsTest {
     TaskState.Ended failed = TaskModel.running(Tasks.search()).fail().ended();
     FleetView withoutReleases = Tasks.fleet(List.of(Tasks.facts(node(1))));
 
-    assertThat(TaskDecisions.retry(failed, Cause.of("ada", "retry"), withoutReleases))
+    assertThat(TaskDecisions.retry(failed, Cause.of("ada", "retry"), null, withoutReleases))
         .isInstanceOfSatisfying(
             Submission.Refused.class,
             refusal -> assertThat(refusal.reason()).isEqualTo(TaskReply.Reason.NO_RELEASE));

@@ -102,14 +102,14 @@ class TaskAttemptsTest {
     TaskState.Ended failed = exhausted(submitted(ONE_NODE));
 
     TaskState.Placed again =
-        (TaskState.Placed) after(failed, TaskDecisions.retry(failed, RETRY, ONE_NODE));
+        (TaskState.Placed) after(failed, TaskDecisions.retry(failed, RETRY, null, ONE_NODE));
 
     assertThat(again.attempt()).isEqualTo(MAX_ATTEMPTS + 1);
     assertThat(again.order().cause()).isEqualTo(RETRY.withTask(TASK));
     assertThat(again.losses().suspicion()).contains("when the node died");
     TaskState.Ended failedAgain = exhausted(again);
     assertThat(failedAgain.attempt()).isEqualTo(2L * MAX_ATTEMPTS);
-    assertThat(TaskDecisions.retry(failedAgain, RETRY, ONE_NODE))
+    assertThat(TaskDecisions.retry(failedAgain, RETRY, null, ONE_NODE))
         .as("the same request, delivered twice")
         .isEqualTo(new Submission.Same());
   }
@@ -120,9 +120,9 @@ class TaskAttemptsTest {
     var success = new RunnerReport.Succeeded(TASK, 1, new byte[0]);
     var done = (TaskState.Known) fold(running, TaskDecisions.report(running, success, ONE_NODE));
 
-    assertThat(((Submission.Refused) TaskDecisions.retry(running, RETRY, ONE_NODE)).text())
+    assertThat(((Submission.Refused) TaskDecisions.retry(running, RETRY, null, ONE_NODE)).text())
         .isEqualTo("task t-1 has not ended; only a failed or cancelled task can be retried");
-    assertThat(((Submission.Refused) TaskDecisions.retry(done, RETRY, ONE_NODE)).text())
+    assertThat(((Submission.Refused) TaskDecisions.retry(done, RETRY, null, ONE_NODE)).text())
         .startsWith("task t-1 has succeeded");
   }
 }

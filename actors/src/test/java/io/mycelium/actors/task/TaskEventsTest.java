@@ -13,9 +13,11 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.BodyDigest;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,6 +68,13 @@ class TaskEventsTest {
             new TaskEvent.Failed(2, "boom"),
             new TaskEvent.Cancelled(2, "stopped on request"),
             new TaskEvent.StaleRefused(1, 2, "succeeded")));
+  }
+
+  @Test
+  void retry_withAnotherBaseline_hasTheNextVersion() {
+    Baseline baseline = new Baseline(Version.parse("1.0.0"), false, List.of(), Map.of());
+
+    Golden.verify(TaskActor.EVENTS, new TaskEvent.Retried(2, CAUSE.withTask(TASK), baseline));
   }
 
   @Test

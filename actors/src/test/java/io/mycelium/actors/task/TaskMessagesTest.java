@@ -133,7 +133,8 @@ class TaskMessagesTest {
                 true,
                 new Lane("ada", "job.books"),
                 true,
-                new AdoptionTerms(Duration.ofMinutes(1), "a1")),
+                new AdoptionTerms(Duration.ofMinutes(1), "a1"),
+                null),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

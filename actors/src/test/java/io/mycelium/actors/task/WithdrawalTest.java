@@ -47,7 +47,8 @@ final class WithdrawalTest {
     TaskModel task = TaskModel.running(Tasks.search()).fail();
     task.decide(state -> withdraw(state, Tasks.search(), RETRY));
 
-    assertThat(TaskDecisions.retry(task.ended(), RETRY, FLEET)).isEqualTo(new Submission.Same());
+    assertThat(TaskDecisions.retry(task.ended(), RETRY, null, FLEET))
+        .isEqualTo(new Submission.Same());
     assertThat(withdraw(task.state, Tasks.search(), RETRY)).isEmpty();
   }
 

@@ -9,6 +9,14 @@ import java.util.Comparator;
  * @param on {@code all}, {@code zone=ZONE} or {@code node=NAME}
  */
 public record SettingId(String key, String on) implements Comparable<SettingId> {
+  private static final String ON = " on ";
+
+  /** Reads the result of {@link #toString}; a key has no space. */
+  public static SettingId parse(String text) {
+    int end = text.indexOf(ON);
+    return new SettingId(text.substring(0, end), text.substring(end + ON.length()));
+  }
+
   /** The key without the prefix that it has in a settings file. */
   public static String shortKey(String typed) {
     return typed.contains(":") ? typed : typed.replaceFirst("^mycelium\\.", "");
@@ -31,6 +39,6 @@ public record SettingId(String key, String on) implements Comparable<SettingId> 
 
   @Override
   public String toString() {
-    return key + " on " + on;
+    return key + ON + on;
   }
 }

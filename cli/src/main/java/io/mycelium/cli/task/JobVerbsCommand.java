@@ -103,13 +103,18 @@ public final class JobVerbsCommand extends CommandGroup {
     return report.started(report.jobs().cancel(name));
   }
 
-  @Command(name = "retry", description = "Runs the items of an ended job that have not succeeded.")
+  @Command(
+      name = "retry",
+      description =
+          "Runs the items of an ended job that have not succeeded, with the current releases and settings.")
   int retry(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--wait", description = WAIT) boolean wait) {
     JobReport report = new JobReport(verb);
     JobFacts job = report.jobs().retry(name);
+    verb.err().println("The retried items run with the current releases and settings.");
+    verb.err().flush();
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.started(job);
   }
 

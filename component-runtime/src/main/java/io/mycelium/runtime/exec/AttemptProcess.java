@@ -201,7 +201,7 @@ final class AttemptProcess {
         AttemptCommand.variables(attempt, slot.request().node(), seen, slot.memoryBytes());
     FieldVariables input = FieldVariables.ofInput(attempt.input());
     FieldVariables settings =
-        FieldVariables.ofSettings(AttemptSettings.values(slot.request().facilities()));
+        FieldVariables.ofSettings(AttemptSettings.values(slot.request().facilities(), attempt));
     // A service that has run with such an input must still start after an upgrade.
     if (!attempt.standing() && !attempt.isCheck()) {
       AttemptCommand.requireValues(operation, input);

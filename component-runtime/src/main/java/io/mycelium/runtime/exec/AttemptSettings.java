@@ -6,22 +6,26 @@ import io.mycelium.api.json.Json;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.NodeFacilities;
+import io.mycelium.runtime.TaskInvocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Keeps the component's current settings in a JSON file that one attempt can read. */
+/** Keeps an attempt's settings in a JSON file that it can read. */
 final class AttemptSettings implements AutoCloseable {
   /** The file lies among the secrets, since a setting may be one. No secret has this name. */
   static final String FILE = ".settings.json";
 
   private final NodeFacilities facilities;
+  private final TaskInvocation attempt;
   private final Path file;
   private final Registration listening;
   private boolean closed;
 
-  AttemptSettings(NodeFacilities facilities, Path folder) throws IOException {
+  AttemptSettings(NodeFacilities facilities, TaskInvocation attempt, Path folder)
+      throws IOException {
+    this.attempt = attempt;
     this.facilities = facilities;
     this.file = folder.resolve(FILE);
     Configuration settings = facilities.configuration();
@@ -34,7 +38,12 @@ final class AttemptSettings implements AutoCloseable {
     }
   }
 
-  static Map<String, String> values(NodeFacilities facilities) {
+  /** Those that the attempt's job or run has fixed, or else the component's current ones. */
+  static Map<String, String> values(NodeFacilities facilities, TaskInvocation attempt) {
+    Map<String, String> fixed = attempt.settings();
+    if (fixed != null) {
+      return fixed;
+    }
     Configuration settings = facilities.configuration();
     return settings == null ? Map.of() : HeldConfiguration.valuesOf(settings);
   }
@@ -49,7 +58,8 @@ final class AttemptSettings implements AutoCloseable {
 
   private synchronized void write() throws IOException {
     if (!closed) {
-      AtomicFile.replace(file, draft -> Files.write(draft, Json.bytes(values(facilities))));
+      AtomicFile.replace(
+          file, draft -> Files.write(draft, Json.bytes(values(facilities, attempt))));
     }
   }
 

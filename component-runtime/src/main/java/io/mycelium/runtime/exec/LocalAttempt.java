@@ -43,7 +43,8 @@ public record LocalAttempt(TaskId task, long attempt, Path kept, Path fresh) {
             false,
             "",
             "",
-            milliCpus),
+            milliCpus,
+            null),
         node,
         folders(),
         memoryBytes);

@@ -140,7 +140,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
             slot.request().storage().data(),
             invocation.folders());
     outputsClosed = ClosedOutputs.watch(slot, invocation, folders.state());
-    try (AttemptSettings _ = new AttemptSettings(slot.request().facilities(), folders.secrets())) {
+    try (AttemptSettings _ =
+        new AttemptSettings(slot.request().facilities(), invocation, folders.secrets())) {
       if (resumes) {
         return supervise(
             AttemptProcess.adopt(slot, invocation, supervision.orElseThrow()), folders);

@@ -372,7 +372,8 @@ final class ProgramFixture implements AutoCloseable {
                 standing,
                 "",
                 "",
-                milliCpus)),
+                milliCpus,
+                null)),
         folders,
         log,
         progress);

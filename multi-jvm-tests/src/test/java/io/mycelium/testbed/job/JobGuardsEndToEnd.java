@@ -264,12 +264,52 @@ final class JobGuardsEndToEnd {
     done("publish WORK/mixed");
     assertThat(done("job status mixed")).doesNotContain("warning");
 
-    String[] warnings = {
-      "different releases: mixed@0.1.0, mixed@0.1.1", "the settings of mixed changed"
-    };
+    String[] warnings = {"different releases: mixed@0.1.0, mixed@0.1.1", "from different settings"};
     assertThat(done("job retry mixed --wait")).contains(warnings);
     assertThat(done("job output mixed --output-dir WORK/mixed-out")).contains(warnings);
     assertThat(done(run)).doesNotContain("warning");
+  }
+
+  @Test
+  void job_keepsItsReleaseAndSettings_untilAYankOrAPin_andARetryTakesTheCurrentOnes()
+      throws IOException {
+    publishKept("one");
+    done("config set kept:mode first");
+    write("three", "a\nb\nc\n");
+    String run = "run kept main --each-line WORK/three --parallel 1 --detach --job ";
+    done(run + "kept --where gate=open");
+    done(run + "kept-batches --where gate=open --batch 2");
+    publishKept("two");
+    done("config set kept:mode second");
+    done(run + "yanked --where gate=never");
+    publishKept("three");
+    done("config set labels.gate open");
+    done("release yank kept 0.1.1 --reason test");
+
+    for (String job : List.of("kept", "kept-batches")) {
+      assertThat(done("job status %s --wait".formatted(job))).doesNotContain("warning");
+      assertThat(done("task output job.%s.3 --result".formatted(job))).contains("one first");
+    }
+    assertThat(refused("job status yanked --wait"))
+        .contains("3 failed", "kept 0.1.1 can't be used");
+
+    done("config set labels.gate never");
+    assertThat(done("job retry yanked --wait")).contains("the current releases and settings");
+    assertThat(done("task output job.yanked.1 --result")).contains("three second");
+
+    done(run + "pinned --where gate=last");
+    done("release pin kept 0.1.0");
+    done("config set labels.gate last");
+    assertThat(refused("job status pinned --wait")).contains("pinned to 0.1.0");
+    done("config unset labels.gate");
+  }
+
+  private static void publishKept(String word) throws IOException {
+    write(
+        "kept/component.yaml",
+        "{component: kept, memory: 16 MiB, operations: {main: {command: [echo, %s, $MYCELIUM_SETTING_MODE]}}}"
+            .formatted(word));
+    done("publish WORK/kept");
   }
 
   private static void submit(String job, Stream<String> items) {

@@ -114,6 +114,61 @@ final class PipelinesEndToEnd {
     }
   }
 
+  /** One random step waits for a label, and meanwhile the release and the setting go bad. */
+  @Test
+  void randomGraphs_keepTheirBaseline_andLoseNoTask_throughChangesAKillAndACancel()
+      throws IOException {
+    long first = Long.getLong("pipelines.seed", 1);
+    for (long seed = first; seed < first + Long.getLong("pipelines.graphs", 2); seed++) {
+      RandomPipeline pipeline = new RandomPipeline(seed);
+      String name = "kept" + seed;
+      String fields = "{memory: 16 MiB, operations: {main: {command: [bash, main.sh]}},";
+      write(
+          name + "/main.sh",
+          "[ \"$MYCELIUM_SETTING_MODE\" = first ] && grep -q first \"$MYCELIUM_SETTINGS\" || exit 1\n"
+              + RandomPipeline.PROGRAM);
+      publish(name, fields);
+      done("config set %s:mode first".formatted(name));
+      write(
+          "run-" + name + "/p.yaml",
+          pipeline.yamlWithGate("gate=" + name).replace("mix/main", name + "/main"));
+      pipeline.inputs.forEach((file, content) -> write("run-" + name + "/" + file, content));
+      String run = detach("WORK/run-@/p.yaml --file WORK/run-@/in".replace("@", name));
+      Waiting.awaitTrue(
+          "the step at the gate",
+          LIMIT,
+          () ->
+              events("Task|step.").stream()
+                  .anyMatch(event -> event.fields().toString().contains("gate=" + name)));
+
+      done("config set %s:mode second".formatted(name));
+      write(name + "/main.sh", "exit 1");
+      publish(name, fields);
+      fleet.nodeOfId(facts(run).path("node").asText()).kill();
+      if (seed % 2 == 0) {
+        fleet.heal();
+        done("task cancel " + run);
+        Waiting.awaitTrue(
+            "the end of all its tasks",
+            LIMIT,
+            () ->
+                tasksOf(name).stream()
+                    .allMatch(
+                        task -> facts(task).path("state").asText().matches("succeeded|cancelled")));
+      } else {
+        Waiting.awaitTrue("a new attempt", LIMIT, () -> facts(run).path("attempt").asInt() > 1);
+        done("config set labels.gate " + name);
+        done("pipelines follow %s --output-dir WORK/run-%s/out".formatted(run, name));
+        List<String> expected = new ArrayList<>();
+        assertThat(TextFiles.tree(work.resolve("run-" + name + "/out")))
+            .isEqualTo(pipeline.evaluate(expected));
+        assertThat(results(name)).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(tasksOf(name)).as("no twin").hasSameSizeAs(expected);
+        fleet.heal();
+      }
+    }
+  }
+
   @Test
   void failedRun_showsTheLog_andContinuesAfterTheScriptIsMended() {
     write("mended/test.sh", "echo 'no such column' >&2; exit 3");

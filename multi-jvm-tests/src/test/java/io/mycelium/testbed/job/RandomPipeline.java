@@ -158,6 +158,12 @@ final class RandomPipeline {
         + steps.stream().map(step -> step.name() + ": " + step.name()).toList();
   }
 
+  /** The same with a random step that waits for a node with this label. */
+  String yamlWithGate(String label) {
+    String start = "  %s: {".formatted(oneOf(steps).name());
+    return yaml().replace(start, start + "options: {where: '%s'}, ".formatted(label));
+  }
+
   /** The outputs of a run; adds the digest of each task that it starts to {@code ran}. */
   Map<String, String> evaluate(List<String> ran) {
     Map<String, Map<String, Map<String, String>>> done =

@@ -171,7 +171,8 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
                 call.lane(),
                 false,
                 call.milliCpus(),
-                null),
+                null,
+                call.baseline()),
             this);
     if (isCancelled) {
       running.cancel();

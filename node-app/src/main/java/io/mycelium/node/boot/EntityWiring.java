@@ -26,8 +26,10 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.machine.identity.FleetCertificates;
+import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.OpenEntities;
 import io.mycelium.node.api.job.FollowedJobs;
+import io.mycelium.node.api.reuse.CancelledRuns;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.file.ViewsWithFiles;
 import io.mycelium.node.gateway.GatewayWiring;
@@ -54,6 +56,7 @@ final class EntityWiring {
   private final NodeContext context;
   private final JournalReader journal;
   private final TaskObserver tasks;
+  private final CancelledRuns cancelledRuns;
   private final GatewayWiring gateway;
   private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
 
@@ -61,7 +64,8 @@ final class EntityWiring {
     this.gateway = gateway;
     this.context = context;
     this.journal = context.journal();
-    this.tasks = tasks;
+    this.cancelledRuns = new CancelledRuns(new EntityClient(context.entities(), journal), journal);
+    this.tasks = tasks.and(cancelledRuns);
   }
 
   /** Hands over the fleet's gate, which is made after the entities. */
@@ -75,8 +79,8 @@ final class EntityWiring {
 
   /** Starts the shard regions. */
   FleetEntities start(ObservationSigner observations, FleetFiles files) {
-
     JournalStatements.serve(context);
+    context.repeatBlocking("cancelling steps", WAKE_EVERY, cancelledRuns::sweep);
     ComponentRegistry registry = context.registry();
     Supplier<SporeFleetViews.Reach> reach = context.reach();
     PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);

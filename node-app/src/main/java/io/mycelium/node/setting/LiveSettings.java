@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -97,7 +98,16 @@ public final class LiveSettings {
 
   /** The settings of a component, for all its slots. */
   public synchronized Configuration of(ComponentId component) {
-    return components.computeIfAbsent(component, _ -> new HeldConfiguration(valuesOf(component)));
+    return components.computeIfAbsent(
+        component,
+        _ -> new HeldConfiguration(valuesOf(component), live -> valuesWith(component, live)));
+  }
+
+  private Map<String, String> valuesWith(ComponentId component, Map<String, String> live) {
+    SortedMap<SettingId, String> values = new TreeMap<>();
+    live.forEach((id, value) -> values.put(SettingId.parse(id), value));
+    return HeldConfiguration.valuesOf(
+        started.with(values, scopes, local).components().of(component));
   }
 
   /** The settings that a component has on this node without the live ones. */

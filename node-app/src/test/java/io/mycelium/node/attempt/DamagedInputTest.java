@@ -106,6 +106,7 @@ class DamagedInputTest {
             plain.lane(),
             input.length > 0,
             0,
+            null,
             null);
     new StoredAttempt(call, heard, store, logs.open(holder), _ -> {}).start(slot, true);
     var _ = heard.end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();

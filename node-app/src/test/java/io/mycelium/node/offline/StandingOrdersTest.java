@@ -62,6 +62,7 @@ class StandingOrdersTest {
             true,
             Lane.NONE,
             false,
+            null,
             null),
         false);
   }

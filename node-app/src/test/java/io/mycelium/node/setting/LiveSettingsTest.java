@@ -66,6 +66,21 @@ final class LiveSettingsTest {
   }
 
   @Test
+  void earlierSettings_replaceAllCurrentOnes_andKeepTheirScopes() {
+    LiveSettings live = new LiveSettings("node-1", DEFAULTS, Set.of());
+    live.use(revision(1, "acme.mail:a all new", "acme.mail:b all new"));
+
+    assertThat(
+            ((HeldConfiguration) live.of(MAIL))
+                .valuesWith(
+                    Map.of(
+                        "acme.mail:a on all", "x",
+                        "acme.mail:a on node=node-1", "old",
+                        "acme.mail:c on zone=far on the moon", "x")))
+        .isEqualTo(Map.of("a", "old"));
+  }
+
+  @Test
   void use_tellsARunningComponent() {
     LiveSettings live = new LiveSettings("node-1", DEFAULTS, Set.of());
     CompletableFuture<String> heard = new CompletableFuture<>();

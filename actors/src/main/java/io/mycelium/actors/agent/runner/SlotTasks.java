@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.Adoptable;
@@ -61,6 +62,7 @@ public interface SlotTasks {
    * @param batch whether its input is a batch of a job's items
    * @param milliCpus the thousandths of processors that it has reserved
    * @param adoption null if it ends with this incarnation
+   * @param baseline has its settings; null for the current ones
    */
   record Call(
       LeaseHolder holder,
@@ -74,7 +76,8 @@ public interface SlotTasks {
       Lane lane,
       boolean batch,
       int milliCpus,
-      @Nullable Adoption adoption) {
+      @Nullable Adoption adoption,
+      @Nullable Baseline baseline) {
 
     /** An attempt of an unknown submitter. */
     public Call(
@@ -88,7 +91,7 @@ public interface SlotTasks {
         boolean standing) {
       this(
           holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE, false,
-          0, null);
+          0, null, null);
     }
 
     /** An attempt without files. */
@@ -100,7 +103,7 @@ public interface SlotTasks {
     public Call in(Path root) {
       return new Call(
           holder, operation, input, files, root, priority, erasable, standing, lane, batch,
-          milliCpus, adoption);
+          milliCpus, adoption, baseline);
     }
 
     /** Whether it resumes a {@linkplain SlotTasks#found found} attempt, and must start nothing. */
@@ -124,7 +127,8 @@ public interface SlotTasks {
           start.milliCpus(),
           terms == null
               ? null
-              : new Adoption(terms, start.milliCpus(), Duration.ofMillis(start.continueMs())));
+              : new Adoption(terms, start.milliCpus(), Duration.ofMillis(start.continueMs())),
+          start.baseline());
     }
   }
 

@@ -147,7 +147,8 @@ public final class RuntimeSlots implements Slots {
                   () -> SlotException.passing("bundle %s is not on disk".formatted(wanted.root())));
       boolean isProgram = choice.isolation() == Isolation.PROGRAM;
       List<Path> code = code(bundle, manifest, choice, unpacked);
-      LoadedSlot loaded = tiers.tier(choice).load(request(wanted, manifest, code, storage));
+      LoadRequest request = request(wanted, manifest, code, storage);
+      LoadedSlot loaded = tiers.tier(choice).load(request);
       isInUse = true;
       return new Working(
           loaded,
@@ -157,7 +158,9 @@ public final class RuntimeSlots implements Slots {
           manifest.manifest().declaration().healthChecks(),
           manifest.manifest().declaration().linksInputs(),
           manifest.manifest().program().map(Program::fixedPort).orElse(0),
-          isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text));
+          isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text),
+          new BaselineSettings(
+              wanted.component(), request.facilities().configuration(), isProgram));
     } catch (LoadException e) {
       isInUse = e.left().isPresent();
       throw SlotException.refused(
@@ -177,7 +180,8 @@ public final class RuntimeSlots implements Slots {
                               Map.of(),
                               false,
                               0,
-                              text -> text),
+                              text -> text,
+                              new BaselineSettings(wanted.component(), null, false)),
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
@@ -324,7 +328,8 @@ public final class RuntimeSlots implements Slots {
       Map<String, HealthCheck> checks,
       boolean linksInputs,
       int fixedPort,
-      UnaryOperator<String> explained)
+      UnaryOperator<String> explained,
+      BaselineSettings settings)
       implements Loaded {
     @Override
     public long ownBytes() {
@@ -348,6 +353,11 @@ public final class RuntimeSlots implements Slots {
     }
 
     private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
+      Optional<String> conflict = settings.conflict(call.baseline());
+      if (conflict.isPresent()) {
+        listener.failed(conflict.get());
+        return () -> {};
+      }
       TaskInvocation.Listener relay =
           new TaskInvocation.Listener() {
             @Override
@@ -405,7 +415,8 @@ public final class RuntimeSlots implements Slots {
                 call.standing(),
                 call.lane().submitter(),
                 call.lane().job(),
-                call.milliCpus());
+                call.milliCpus(),
+                settings.values(call.baseline()));
         HealthCheck check = checks.get(call.operation());
         RunningTask running =
             check == null
@@ -413,13 +424,25 @@ public final class RuntimeSlots implements Slots {
                 : CheckedAttempt.start(
                     component::run, attempt.on(fixedPort), check, listener::health);
         var _ =
-            running.outcome().thenAccept(outcome -> end(outcome, running.failureCode(), listener));
+            running
+                .outcome()
+                .thenAccept(
+                    outcome -> end(checked(outcome, call), running.failureCode(), listener));
         return new RuntimeAttempt(running);
       } catch (RejectedExecutionException | IllegalArgumentException e) {
         listener.failing(FailureCode.of(e));
         listener.failed(String.valueOf(e.getMessage()));
         return () -> {};
       }
+    }
+
+    private TaskOutcome checked(TaskOutcome outcome, SlotTasks.Call call) {
+      return outcome instanceof TaskOutcome.Succeeded
+          ? settings
+              .conflict(call.baseline())
+              .<TaskOutcome>map(TaskOutcome.Failed::new)
+              .orElse(outcome)
+          : outcome;
     }
 
     private void end(TaskOutcome outcome, FailureCode code, SlotTasks.Listener listener) {

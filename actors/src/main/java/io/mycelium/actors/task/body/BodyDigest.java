@@ -16,7 +16,9 @@ public final class BodyDigest {
 
   private BodyDigest() {}
 
-  public static Digest of(NetworkTask body) {
+  /** Leaves out the baseline, which a retry of the same task may replace. */
+  public static Digest of(NetworkTask task) {
+    NetworkTask body = task.baseline() == null ? task : task.withBaseline(null);
     Work work = body.work();
     Work.Requirements wanted = work.requirements();
     BodyDigest digest = new BodyDigest();

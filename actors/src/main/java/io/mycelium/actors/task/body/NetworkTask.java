@@ -6,6 +6,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The body of a task. Each kind states what it loads; the first of these runs the operation. */
 public sealed interface NetworkTask {
@@ -34,6 +35,16 @@ public sealed interface NetworkTask {
       case NetworkCoordination(var range, _) -> new NetworkCoordination(range, other);
       case RunComponent(var component, var range, _) -> new RunComponent(component, range, other);
     };
+  }
+
+  /** The releases and settings that its job or run has fixed; null for none. */
+  default @Nullable Baseline baseline() {
+    return work().options().baseline();
+  }
+
+  /** The same task with another baseline, or with none. */
+  default NetworkTask withBaseline(@Nullable Baseline other) {
+    return with(work().with(work().options().with(other)));
   }
 
   /** A component in a range of versions. */
@@ -84,7 +95,9 @@ public sealed interface NetworkTask {
   record RunComponent(ComponentId component, VersionRange range, Work work) implements NetworkTask {
     @Override
     public List<Need> loads() {
-      return List.of(new Need(component, range));
+      Baseline fixed = baseline();
+      return List.of(
+          new Need(component, fixed == null ? range : VersionRange.exactly(fixed.version())));
     }
   }
 }

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param afterJob the job that must succeed first; null for none
  * @param reuse true in a request or a job's template whose tasks are steps; else null
  * @param lostAfter how long the fleet waits for a paused attempt; null for the fleet's setting
+ * @param baseline set by a job or a run, not by a user; null if each attempt takes what is current
  */
 public record Scheduling(
     int retries,
@@ -41,7 +42,8 @@ public record Scheduling(
     @Added @Nullable Integer batch,
     @Added @Nullable String afterJob,
     @Added @Nullable Boolean reuse,
-    @Added @Nullable Duration lostAfter) {
+    @Added @Nullable Duration lostAfter,
+    @Added @Nullable Baseline baseline) {
   /** The highest priority; its negative is the lowest. */
   public static final int MAX_PRIORITY = 100;
 
@@ -72,6 +74,21 @@ public record Scheduling(
       throw new IllegalArgumentException(
           "option reuse goes with none of at, after, after-job and batch; leave one out, or write the steps as a pipeline");
     }
+  }
+
+  /** The options that a user can set. */
+  public Scheduling(
+      int retries,
+      int priority,
+      @Nullable Instant at,
+      List<TaskId> after,
+      int milliCpus,
+      List<String> where,
+      @Nullable Integer batch,
+      @Nullable String afterJob,
+      @Nullable Boolean reuse,
+      @Nullable Duration lostAfter) {
+    this(retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, null);
   }
 
   /** Options that leave the wait for a paused attempt to the fleet. */
@@ -125,13 +142,18 @@ public record Scheduling(
   /** The options of an item's own task. */
   public Scheduling unbatched() {
     return new Scheduling(
-        retries, priority, at, after, milliCpus, where, null, afterJob, null, lostAfter);
+        retries, priority, at, after, milliCpus, where, null, afterJob, null, lostAfter, baseline);
   }
 
   /** The same options for a task that is not repeated after a failure. */
   public Scheduling withoutRetries() {
     return new Scheduling(
-        0, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter);
+        0, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, baseline);
+  }
+
+  Scheduling with(@Nullable Baseline other) {
+    return new Scheduling(
+        retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, other);
   }
 
   /** Whether the task waits for a time or for other tasks. */
@@ -142,7 +164,8 @@ public record Scheduling(
   /** The same options for a task that waits neither for a time nor for other tasks. */
   public Scheduling immediate() {
     return new Scheduling(
-        retries, priority, null, List.of(), milliCpus, where, batch, null, reuse, lostAfter);
+        retries, priority, null, List.of(), milliCpus, where, batch, null, reuse, lostAfter,
+        baseline);
   }
 
   /** The options that are set, as a submission has them. Stored body digests depend on it. */

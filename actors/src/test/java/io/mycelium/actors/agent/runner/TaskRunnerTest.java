@@ -217,6 +217,7 @@ class TaskRunnerTest {
             false,
             Lane.NONE,
             false,
+            null,
             null));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
@@ -300,6 +301,7 @@ class TaskRunnerTest {
               false,
               lane,
               false,
+              null,
               null));
     }
     holder.receiveSeveralMessages(3);
@@ -420,7 +422,8 @@ class TaskRunnerTest {
         false,
         Lane.NONE,
         false,
-        new AdoptionTerms(null, token));
+        new AdoptionTerms(null, token),
+        null);
   }
 
   private void startReserving(long attempt) {

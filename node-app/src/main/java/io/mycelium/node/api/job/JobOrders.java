@@ -9,7 +9,9 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
@@ -25,6 +27,7 @@ import io.mycelium.node.api.task.TaskBodies;
 import io.mycelium.node.content.PlanKeys;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -97,7 +100,7 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
   /** A repeated request for any version means the pre-release that the job has stored. */
   private static JobPlan repeated(JobPlan asked, JobPlan stored) {
     NetworkTask.Need need = asked.template().loads().getFirst();
-    VersionRange range = stored.template().loads().getFirst().range();
+    VersionRange range = stored.asRequested().template().loads().getFirst().range();
     return need.range().equals(VersionRange.ANY) && TaskBodies.isOnePreRelease(range)
         ? asked.with(new NetworkTask.RunComponent(need.component(), range, asked.template().work()))
         : asked;
@@ -123,27 +126,39 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
     return order(name, replyTo -> new JobCommand.Cancel(by, replyTo));
   }
 
-  /** Runs the items that have not succeeded. */
+  /** Runs the items that have not succeeded, with the current releases and settings. */
   public Resource retry(JobName name, Submitter by) {
     JobState job = jobs.require(name);
     // The entity refuses any other job.
-    if (!job.isOpen() && job.status() != JobState.Status.SUCCEEDED) {
-      PlainItems items = jobs.items(job.plan());
-      requireContent(name, items);
-      if (!recipes.applied(job.plan()).equals(job.plan())) {
-        throw new ApiException(
-            ApiError.CONFLICT,
-            "the release or the settings of job %s have changed; start it again under a new name, which reuses what still holds"
-                .formatted(name));
-      }
-      var _ =
-          admission.admit(
-              name.task(0),
-              job.plan(),
-              by,
-              item -> job.statusOf(item) != JobState.Status.SUCCEEDED && !items.isErased(item));
+    Baseline baseline =
+        job.isOpen() || job.status() == JobState.Status.SUCCEEDED
+            ? null
+            : admitRetry(name, job, by).template().baseline();
+    return order(name, replyTo -> new JobCommand.Retry(by, replyTo, baseline));
+  }
+
+  private JobPlan admitRetry(JobName name, JobState job, Submitter by) {
+    PlainItems items = jobs.items(job.plan());
+    requireContent(name, items);
+    JobPlan now = recipes.applied(job.plan());
+    // The keys of all items depend on the recipe, also those of the items that have succeeded.
+    if (!keyed(now).equals(keyed(job.plan()))) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the release or the settings of job %s have changed; start it again under a new name, which reuses what still holds"
+              .formatted(name));
     }
-    return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
+    var _ =
+        admission.admit(
+            name.task(0),
+            now,
+            by,
+            item -> job.statusOf(item) != JobState.Status.SUCCEEDED && !items.isErased(item));
+    return now;
+  }
+
+  private static Optional<Recipe> keyed(JobPlan plan) {
+    return Optional.ofNullable(plan.recipe()).map(recipe -> recipe.with(null));
   }
 
   private Resource order(JobName name, Function<ActorRef<JobReply>, JobCommand> command) {

@@ -70,8 +70,7 @@ public record JobQueries(
         PlanKeys.of(KeyRecords.of(context)),
         new JobIndex(asking.names(JobActor.KEY)),
         new ItemTasks(context.journal()),
-        new MixedResults(
-            context.journal(), context.registry()::verified, new JobComparisons(COMPARISON_WAIT)));
+        new MixedResults(context.journal(), new JobComparisons(COMPARISON_WAIT)));
   }
 
   /** A reader of a plan's items for one request. */

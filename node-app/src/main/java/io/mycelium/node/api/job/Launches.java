@@ -49,6 +49,7 @@ public record Launches(
       owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
       NetworkTask body = reader.task(item);
       admission.requireAllowed(task, body, job.submitter());
+      shared.recipes().baselines().requireAllowed(body);
       TaskReply reply =
           ask(
               task,
@@ -60,7 +61,10 @@ public record Launches(
               && (known.phase() == TaskReply.Phase.FAILED
                   || known.phase() == TaskReply.Phase.CANCELLED);
       return launch(
-          again ? ask(task, replyTo -> new TaskCommand.Retry(cause, replyTo)) : reply, body);
+          again
+              ? ask(task, replyTo -> new TaskCommand.Retry(cause, replyTo, body.baseline()))
+              : reply,
+          body);
     } catch (ApiException e) {
       // The task may have been admitted before a recovery.
       return taskStatus(task)
@@ -94,6 +98,7 @@ public record Launches(
             .orElse(singly);
       }
       owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
+      shared.recipes().baselines().requireAllowed(reader.template());
       items
           .keySet()
           .removeIf(item -> !admission.allows(name.task(item), reader.task(item), job.submitter()));
@@ -205,7 +210,7 @@ public record Launches(
 
   /** Whether the task's node lacks a release that this node knows, and not a provider. */
   private boolean isBehind(NetworkTask body, TaskReply.Refused refusal) {
-    return admission.released(body).equals(body) && refusal.lacksReleaseOf(body);
+    return admission.released(body).loads().equals(body.loads()) && refusal.lacksReleaseOf(body);
   }
 
   public static Launch refused(ApiException refusal) {

@@ -2,19 +2,14 @@ package io.mycelium.node.api.job;
 
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.VersionRange;
 import io.mycelium.audit.setting.SecretWrites;
-import io.mycelium.audit.setting.SettingId;
-import io.mycelium.audit.setting.SettingLog;
-import io.mycelium.distribution.release.Release;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.node.api.entity.EntityNames;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.persistence.JournalReader;
@@ -24,22 +19,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether a job's results come from different releases, settings or secrets. Calls block.
+ * Reports what a job's baseline can't prevent: a changed secret, and a retry that took other
+ * releases or settings. Calls block.
  */
-record MixedResults(
-    JournalReader journal, Supplier<ReleaseLog> releases, JobComparisons comparisons) {
+record MixedResults(JournalReader journal, JobComparisons comparisons) {
   /** The warnings about a job that has ended. Its tasks are read only if they could differ. */
   List<String> warnings(JobName name, JobState job, IntFunction<TaskId> taskOfItem) {
     StoredRow end =
@@ -47,9 +40,9 @@ record MixedResults(
     if (end == null || job.items().succeeded() < 2) {
       return List.of();
     }
-    Set<ComponentId> components = new HashSet<>();
-    if (hasOneChoice(job.plan(), components)
-        && changes(components, submittedMs(job), end.envelope().time().wallMs()).isEmpty()) {
+    Stream<ComponentId> component = Stream.of(job.plan().template().loads().getFirst().component());
+    if (hasOneBaseline(job)
+        && secrets(component, submittedMs(job), end.envelope().time().wallMs()).isEmpty()) {
       return List.of();
     }
     return comparisons.of(
@@ -60,39 +53,13 @@ record MixedResults(
     return Objects.requireNonNull(job.submitted()).time().toEpochMilli();
   }
 
-  /** Whether only one release of each needed component ever fitted; collects these components. */
-  private boolean hasOneChoice(JobPlan plan, Set<ComponentId> components) {
-    Recipe recipe = plan.recipe();
-    return recipe != null
-        ? hasOneChoice(recipe.component(), VersionRange.exactly(recipe.version()), components)
-        : plan.template().loads().stream()
-            .allMatch(need -> hasOneChoice(need.component(), need.range(), components));
-  }
-
-  private boolean hasOneChoice(
-      ComponentId component, VersionRange range, Set<ComponentId> components) {
-    List<Release> fitting =
-        releases
-            .get()
-            .newestFirst(component)
-            .filter(release -> range.contains(release.version()))
-            .limit(2)
-            .toList();
-    if (fitting.size() != 1) {
-      return false;
-    }
-    return !components.add(component)
-        || fitting
-            .getFirst()
-            .bundles()
-            .map(Release::traits)
-            .allMatch(
-                traits ->
-                    traits.requires().isEmpty()
-                        && traits.dependencies().stream()
-                            .allMatch(
-                                needed ->
-                                    hasOneChoice(needed.component(), needed.range(), components)));
+  /** A retry can't change a recipe. Dependencies may have secrets, so their tasks are read. */
+  private static boolean hasOneBaseline(JobState job) {
+    Recipe recipe = job.plan().recipe();
+    Baseline baseline = recipe == null ? job.plan().template().baseline() : recipe.baseline();
+    return baseline != null
+        && baseline.dependencies().isEmpty()
+        && (recipe != null || job.retriedBy() == null);
   }
 
   /** An item of a batch has a task of its own only if the batch has not decided it. */
@@ -120,17 +87,21 @@ record MixedResults(
     // Earlier work is reused only if its content and settings are equal, whatever its version.
     boolean reuses = job.plan().recipe() != null;
     Set<String> versions = new TreeSet<>();
+    Set<Map<String, String>> settings = new HashSet<>();
     Set<ComponentId> components = new HashSet<>();
     LongSummaryStatistics times = new LongSummaryStatistics();
     Set<String> warnings = new LinkedHashSet<>();
     ids.forEach(
         id -> {
           StoredTask task = tasks.find(id).orElse(null);
-          if (task == null && !reuses) {
+          if (task == null && job.retriedBy() != null && !reuses) {
             warnings.add(
                 "some tasks are archived, so their releases, settings and secrets were not compared");
           } else if (task != null && (!reuses || task.changedMs() >= submittedMs(job))) {
             versions.add(releasesOf(task));
+            Optional.ofNullable(task.state().order().body().baseline())
+                .map(Baseline::settings)
+                .ifPresent(settings::add);
             task.leases().forEach(lease -> components.add(lease.component()));
             times.accept(task.startedMs());
             times.accept(task.changedMs());
@@ -138,11 +109,15 @@ record MixedResults(
         });
     if (versions.size() > 1) {
       warnings.add(
-          "the results come from different releases: %s; for results of one, run the job again under a new name with one version as its range"
+          "the results come from different releases: %s; for results of one, run the job again under a new name"
               .formatted(String.join(", ", versions)));
     }
+    if (settings.size() > 1) {
+      warnings.add(
+          "the results come from different settings, since a retry takes the current ones; see 'mycelium config history', and for results of one, run the job again under a new name");
+    }
     warnings.addAll(
-        changes(components, reuses ? submittedMs(job) : times.getMin(), times.getMax()));
+        secrets(components.stream(), reuses ? submittedMs(job) : times.getMin(), times.getMax()));
     return List.copyOf(warnings);
   }
 
@@ -154,27 +129,8 @@ record MixedResults(
         .collect(Collectors.joining(" with "));
   }
 
-  private List<String> changes(Set<ComponentId> components, long fromMs, long untilMs) {
-    return components.stream()
-        .flatMap(
-            each ->
-                Stream.concat(
-                    ofSettings(each, fromMs, untilMs).stream(), ofSecrets(each, fromMs, untilMs)))
-        .sorted()
-        .toList();
-  }
-
-  private Optional<String> ofSettings(ComponentId component, long fromMs, long untilMs) {
-    NavigableMap<Long, Map<SettingId, String>> timeline =
-        new SettingLog(journal).timeline(component.value());
-    long firstMs = Objects.requireNonNull(timeline.floorKey(fromMs));
-    return Set.copyOf(timeline.subMap(firstMs, true, Math.max(firstMs, untilMs), true).values())
-                .size()
-            < 2
-        ? Optional.empty()
-        : Optional.of(
-            "the settings of %s changed during the job, so its items may have seen different ones; see 'mycelium config history', and run the job again under a new name if that matters"
-                .formatted(component));
+  private List<String> secrets(Stream<ComponentId> components, long fromMs, long untilMs) {
+    return components.flatMap(each -> ofSecrets(each, fromMs, untilMs)).sorted().toList();
   }
 
   private Stream<String> ofSecrets(ComponentId component, long fromMs, long untilMs) {

@@ -24,6 +24,7 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.Spelling;
 import io.mycelium.node.api.reuse.Recipes;
+import io.mycelium.node.api.reuse.RunRecipes;
 import io.mycelium.node.api.reuse.SharedTasks;
 import io.mycelium.node.api.task.TaskBodies;
 import io.mycelium.node.wiring.NodeContext;
@@ -43,7 +44,7 @@ import java.util.stream.Stream;
  * Checks the steps of runs with the rights of their submitters. Calls block, and throw refusals.
  */
 public final class StepAdmission {
-  /** A step is checked again after this time, and so follows tokens, settings and withdrawals. */
+  /** A step is checked again after this time, and so follows tokens and withdrawals. */
   private static final Duration VALID = Duration.ofSeconds(2);
 
   /** The option of a step that is none of its tasks; see {@link Steps.Step}. */
@@ -51,6 +52,7 @@ public final class StepAdmission {
 
   private final NodeContext context;
   private final Launches launches;
+  private final RunRecipes kept;
   private final Map<Asked, Admitted> recent = new ConcurrentHashMap<>();
 
   /** A run, as its events have it now. */
@@ -116,6 +118,7 @@ public final class StepAdmission {
   public StepAdmission(NodeContext context, Launches launches) {
     this.context = context;
     this.launches = launches;
+    this.kept = new RunRecipes(launches.asking(), context.journal());
   }
 
   /** Admits a step; if it {@code submits} tasks, this also adds the residents that they need. */
@@ -155,7 +158,13 @@ public final class StepAdmission {
     ComponentId component = new ComponentId(step.component());
     Principal who = require(run, component);
     Recipes recipes = launches.shared().recipes();
-    Recipe recipe = recipes.of(component, VersionRange.parse(step.versions()), step.operation());
+    Recipe recipe =
+        kept.of(
+            new RunRecipes.Attempt(run.id(), run.trace(), run.task().state().attempt()),
+            "%s %s/%s".formatted(step.name(), component, step.operation()),
+            submits,
+            () -> recipes.of(component, VersionRange.parse(step.versions()), step.operation()));
+    recipes.baselines().requireAllowed(recipe);
     Optional<String> declared = declaredInputs(step, recipe);
     Work work = work(step, declared);
     JobPlan plan = new JobPlan(recipe.task(work), List.of(), 0);

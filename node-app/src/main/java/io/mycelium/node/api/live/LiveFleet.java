@@ -28,6 +28,7 @@ import io.mycelium.node.api.log.TaskLogs;
 import io.mycelium.node.api.node.MoveOrders;
 import io.mycelium.node.api.node.RoleOrders;
 import io.mycelium.node.api.release.StatementOrders;
+import io.mycelium.node.api.reuse.Baselines;
 import io.mycelium.node.api.reuse.Recipes;
 import io.mycelium.node.api.reuse.RunRecords;
 import io.mycelium.node.api.reuse.SharedTasks;
@@ -113,7 +114,10 @@ public record LiveFleet(
     MoveOrders moves = new MoveOrders(asking, registry, queries, orders.eviction());
     TaskAdmission admission = new TaskAdmission(orders.policy(), PolicyFacts.of(context), asking);
     SharedTasks shared =
-        new SharedTasks(new Recipes(context, asking, orders.secrets()), admission, orders.files());
+        new SharedTasks(
+            new Recipes(context, asking, new Baselines(context, asking, gate), orders.secrets()),
+            admission,
+            orders.files());
     FleetCommands commands =
         new ActorFleetCommands(
             new EntityClient(context.entities(), context.journal(), orders.journalAnswers()),

@@ -154,6 +154,9 @@ public final class SharedTasks {
         found,
         task -> {
           policy.refusal(task, body, asker.who()).ifPresent(Outcome::orThrow);
+          if (!found.isOwn()) {
+            recipes.baselines().requireAllowed(asker.recipe());
+          }
           if (user != null && asker.erasable()) {
             var _ = EntityClient.reading(() -> links.add(user, task));
           }

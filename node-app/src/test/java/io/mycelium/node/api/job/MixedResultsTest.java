@@ -22,10 +22,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.release.ReleaseLog;
-import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.node.api.entity.TimedJournal;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +34,6 @@ final class MixedResultsTest {
   private static final ComponentId APP = new ComponentId("app");
   private static final NodeId NODE = new NodeId("a".repeat(NodeId.LENGTH));
   private static final Digest DIGEST = Digest.of(new byte[0]);
-  private static final ReleaseLog RELEASES =
-      ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
   private static final NetworkTask BODY =
       new NetworkTask.RunComponent(
           APP,
@@ -88,7 +83,7 @@ final class MixedResultsTest {
   }
 
   private List<String> warnings() {
-    return new MixedResults(journal, () -> RELEASES, new JobComparisons(Duration.ofMinutes(1)))
+    return new MixedResults(journal, new JobComparisons(Duration.ofMinutes(1)))
         .warnings(JOB, job, JOB::task);
   }
 

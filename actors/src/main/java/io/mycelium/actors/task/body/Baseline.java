@@ -1,0 +1,43 @@
+package io.mycelium.actors.task.body;
+
+import io.mycelium.actors.task.body.NetworkTask.Need;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The releases and live settings with which a job or a run began. Each of its tasks carries them,
+ * so that neither the task's node nor a later attempt has to look them up.
+ *
+ * @param version that of the task's own component
+ * @param aboveBound whether that version was asked for although the update rules were at an older
+ *     one, so that no rollback concerns it
+ * @param dependencies one version of each, after its own dependencies
+ * @param settings the component's live settings for all scopes, by {@code KEY on SCOPE}
+ */
+public record Baseline(
+    Version version, boolean aboveBound, List<Need> dependencies, Map<String, String> settings) {
+  /** Copies the collections; the stored form needs a fixed order. */
+  public Baseline {
+    dependencies = List.copyOf(dependencies);
+    settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+  }
+
+  /** The reason for a failure of work whose baseline can't be kept, with the remedy. */
+  public static String lost(String why) {
+    return why
+        + "; a job or a run keeps the releases and settings of its start, so retry it or start it again to take the current ones";
+  }
+
+  /** The release of the task's own component, and then the dependencies. */
+  public List<Need> releases(ComponentId own) {
+    return Stream.concat(
+            Stream.of(new Need(own, VersionRange.exactly(version))), dependencies.stream())
+        .toList();
+  }
+}
