@@ -79,7 +79,7 @@ public record ProgramFolder(
           CondaEnvironment.SKIP_FIELD,
           CondaEnvironment.ACTIVATE_FIELD,
           "user",
-          "skip-env",
+          SandboxFields.SKIP_ENV_FIELD,
           "folders",
           "devices",
           ShellErrors.FIELD,

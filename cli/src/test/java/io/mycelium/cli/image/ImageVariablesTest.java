@@ -1,0 +1,68 @@
+package io.mycelium.cli.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.cli.bundle.ProgramFolder;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ImageVariablesTest {
+  private final Path temp;
+
+  ImageVariablesTest(@TempDir Path temp) {
+    this.temp = temp;
+  }
+
+  @Test
+  void variable_thatNoProgramMayHave_isRefused_untilItIsSkipped() throws IOException {
+    writeImage(List.of("A=1", "a.b=secret", "MYCELIUM_X=1"));
+
+    assertThatThrownBy(() -> read(""))
+        .hasMessageContainingAll("line 2", "'skip-env: [MYCELIUM_X, a.b]'")
+        .hasMessageNotContaining("secret");
+    try (ProgramFolder read = read("skip-env: [MYCELIUM_X, a.b]")) {
+      assertThat(read.images().getFirst().env()).containsOnlyKeys("A");
+    }
+    assertThatThrownBy(() -> read("skip-env: [MYCELIUM_X, a.b, A]"))
+        .hasMessageContainingAll("line 4", "'A'", "'env'");
+  }
+
+  private ProgramFolder read(String field) throws IOException {
+    Files.writeString(
+        temp.resolve("component.yaml"),
+        "component: a\nimage: oci:image\noperations: {main: {command: [a]}}\n" + field);
+    return ProgramFolder.read(
+        temp, "linux-aarch64", new ProgramFolder.ImageAccess(new RegistryOptions(), _ -> {}));
+  }
+
+  private void writeImage(List<String> variables) throws IOException {
+    Map<String, Object> config =
+        Map.of(
+            "os",
+            "linux",
+            "architecture",
+            "arm64",
+            "rootfs",
+            Map.of("diff_ids", List.of("unread")),
+            "config",
+            Map.of("Env", variables));
+    Object manifest = blob(Map.of("config", blob(config), "layers", List.of(blob("unread"))));
+    Files.writeString(
+        temp.resolve("image/index.json"), Json.write(Map.of("manifests", List.of(manifest))));
+  }
+
+  private Map<String, Object> blob(Object content) throws IOException {
+    byte[] bytes = Json.MAPPER.writeValueAsBytes(content);
+    Path blobs = Files.createDirectories(temp.resolve("image/blobs/sha256"));
+    Files.write(blobs.resolve(Digest.of(bytes).hex()), bytes);
+    return Map.of("digest", "sha256:" + Digest.of(bytes), "size", bytes.length);
+  }
+}
