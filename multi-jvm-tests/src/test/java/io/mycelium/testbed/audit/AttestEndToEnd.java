@@ -33,7 +33,7 @@ final class AttestEndToEnd {
       memory: 16 MiB
       operations:
         split: {command: [sh, -c, 'split -l 1 "$MYCELIUM_INPUTS/book" "$MYCELIUM_OUTPUTS/part-"']}
-        count: {command: [bash, -c, 'cat "$MYCELIUM_INPUTS"/* | wc -w']}
+        count: {command: [bash, -c, 'find "$MYCELIUM_INPUTS" -type f -exec cat {} + | wc -w']}
         sum: {command: [bash, -c, 'echo total $(($(cat "$MYCELIUM_INPUTS"/*/stdout | paste -sd+)))']}
         upper: {command: [bash, -c, 'cat "$MYCELIUM_INPUTS"/* | tr a-z A-Z >"$MYCELIUM_OUTPUTS/upper"']}
       """;
