@@ -26,7 +26,7 @@ final class RowFiles {
     if (!columns.isEmpty() && columns.stream().map(cells::get).allMatch(""::equals)) {
       throw Line.refusal(
           line,
-          "the row names no file in %s; add the path, or write '%s' there to run it without a file"
+          "the row names no file in %s; add the path, remove the line if it is no item, or write '%s' there to run it without a file"
               .formatted(Line.listed(columns), NONE));
     }
     Map<String, String> paths = new LinkedHashMap<>();

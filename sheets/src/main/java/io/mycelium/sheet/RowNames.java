@@ -46,7 +46,10 @@ final class RowNames {
         Row earlier = rows.get(index);
         if (!start.equals(start(earlier, parts))) {
           throw repeated(
-              start, row, earlier, "spell them alike, or let them differ in more than case");
+              start,
+              row,
+              earlier,
+              "they differ only in case or in the encoding of accents, so copy one over the other, or rename one");
         }
         if (start.equals(row.name())) {
           throw repeated(start, row, earlier, remedy(row, earlier));

@@ -21,13 +21,13 @@ import java.util.Set;
  *
  * @param used the files that the rows name, as the source's step names them
  */
-record SheetItems(List<Steps.Item> items, Set<String> used, List<String> warnings) {
+record SheetItems(List<Steps.Item> items, Set<String> used) {
   /** Reads the sheet among the complete outputs of a step, or among the inputs. */
   static SheetItems read(ItemSource.Rows rows, List<Source.Batch> batches, Fleet fleet) {
     Source source = rows.source();
     List<Entry> sheets = Source.gather(List.of(source), _ -> batches);
     if (sheets.isEmpty()) {
-      return new SheetItems(List.of(), Set.of(), List.of());
+      return new SheetItems(List.of(), Set.of());
     }
     if (sheets.size() != 1) {
       throw source
@@ -84,7 +84,7 @@ record SheetItems(List<Steps.Item> items, Set<String> used, List<String> warning
           new Steps.Item(
               row.name(), files.stream().distinct().toList(), argumentsOf(rows, items.size())));
     }
-    return new SheetItems(items, used, List.of());
+    return new SheetItems(items, used);
   }
 
   /** A view, since the sheet holds its rows in a tenth of the memory. */

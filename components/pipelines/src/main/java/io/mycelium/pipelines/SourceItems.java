@@ -26,7 +26,7 @@ final class SourceItems {
   final NavigableMap<String, Steps.Item> items = new TreeMap<>();
 
   /** The sheet once it is read; empty for other sources. */
-  SheetItems sheet = new SheetItems(List.of(), Set.of(), List.of());
+  SheetItems sheet = new SheetItems(List.of(), Set.of());
 
   private final List<String> examples = new ArrayList<>();
   private int batchesRead;

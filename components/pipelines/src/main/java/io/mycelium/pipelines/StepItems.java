@@ -131,11 +131,24 @@ final class StepItems {
     if (lacking.stream().anyMatch(source -> source.source.partial())) {
       unfinished.remove(name);
     } else if (lacking.isEmpty()) {
+      parts.forEach((source, items) -> requireOneRow(name, source, items));
       ready.add(new Steps.Item(name, files(name, parts), arguments(name, parts)));
     } else {
       lacked.putIfAbsent(lacking.getFirst(), name);
     }
     return true;
+  }
+
+  private static void requireOneRow(String name, SourceItems source, List<Steps.Item> items) {
+    if (source.from instanceof ItemSource.Rows && items.size() > 1) {
+      throw source
+          .source
+          .at()
+          .refusal(
+              "the item '%s' would get the columns of several rows: %s; join a sheet with one row for each item, or remove this source and pass the name with 'item-as: KEY'"
+                  .formatted(
+                      name, Names.some(items.stream().map(Steps.Item::name).toList(), MAX_SHOWN)));
+    }
   }
 
   private static List<Entry> files(String name, Map<SourceItems, List<Steps.Item>> parts) {

@@ -3,8 +3,7 @@ package io.mycelium.pipelines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.api.FileLists.Entry;
-import io.mycelium.api.json.Json;
+import io.mycelium.api.Steps;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -40,12 +39,9 @@ final class SheetRunsTest {
 
   /** Runs a pipeline, and returns each task's name with its files. */
   private static List<String> tasks(String text, FakeSteps fleet) {
-    Request request = Request.read(Json.bytes(Map.of("text", text)));
-    Runner runner = new Runner(request, new Fleet(fleet, fleet), false, _ -> "");
-    runner.run();
-    assertThat(runner.warnings()).isEmpty();
+    assertThat(Runs.run(text, fleet).warnings()).isEmpty();
     return fleet.submitted.stream()
-        .map(item -> item.name() + item.files().stream().map(Entry::name).sorted().toList())
+        .map(item -> item.name() + Runs.names(item.files()))
         .sorted()
         .toList();
   }
@@ -70,6 +66,40 @@ final class SheetRunsTest {
               "merge:a[1/bam, 2/bam]",
               "merge:b[1/bam]");
     }
+  }
+
+  @Test
+  void lanes_joinedToTheirSample_areRefused_andBothRemediesWork() {
+    String lanes = LANES.replace("name: sample", "name: [sample, lane]");
+    String joined = lanes.replace("{gather: lane}", "[{gather: lane}, {rows: input/%s, name: %s}]");
+    assertThatThrownBy(
+            () -> tasks(joined.formatted("s.csv", "[sample, lane]"), fleet(UNITS, "x", "y")))
+        .hasMessageContainingAll("several rows: a/1, a/2", "one row for each item", "item-as: KEY");
+
+    FakeSteps fleet = fleet(UNITS, "x", "y");
+    var _ = tasks(lanes.replace("lane}}", "lane}, item-as: id}"), fleet);
+    assertThat(fleet.submitted).extracting(Steps.Item::arguments).contains(Map.of("id", "a"));
+
+    FakeSteps second = fleet(UNITS, "x", "y");
+    second.inputs =
+        Stream.concat(second.inputs.stream(), Stream.of(second.stored("t.csv", "id,n\na,1\nb,2")))
+            .toList();
+    var _ = tasks(joined.formatted("t.csv", "id"), second);
+    assertThat(second.submitted)
+        .extracting(Steps.Item::arguments)
+        .contains(Map.of("id", "a", "n", "1"), Map.of("id", "b", "n", "2"));
+  }
+
+  @Test
+  void sheetWithOnlyAHeader_hasNoItemsIfAStepWroteIt_andIsRefusedAsAnInput() {
+    FakeSteps fleet = fleet("id\n");
+    assertRefused(step("name: id"), fleet, "line 1: no row follows");
+
+    ItemSource.Rows written =
+        new ItemSource.Rows(
+            Source.of(Field.parse("scan/s.csv"), ""), SheetLayout.of(Field.parse("id"), Map.of()));
+    List<Source.Batch> outputs = List.of(new Source.Batch("", fleet.inputs));
+    assertThat(SheetItems.read(written, outputs, new Fleet(fleet, fleet)).items()).isEmpty();
   }
 
   @Test
