@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -34,6 +33,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -82,18 +82,7 @@ final class EachOptions {
           "Makes a job with one task for each row of a CSV or TSV file; every column is an argument.")
   private @Nullable Path sheet;
 
-  @Option(
-      names = "--name-column",
-      paramLabel = "COLUMN",
-      description = "The column that names each row's item and output folder (default: name).")
-  private @Nullable String nameColumn;
-
-  @Option(
-      names = "--file-column",
-      paramLabel = "COLUMN",
-      split = ",",
-      description = "A column with input files, as paths from the sheet's folder; may be repeated.")
-  private List<String> fileColumns = new ArrayList<>();
+  @Mixin private final SheetOptions sheetOptions = new SheetOptions();
 
   @Option(
       names = "--parallel",
@@ -155,8 +144,11 @@ final class EachOptions {
     long sources = Stream.<@Nullable Object>of(glob, list, sheet).filter(Objects::nonNull).count();
     boolean isJob = sources > 0;
     require(sources <= 1, "give only one of --each, --each-line and --each-row");
-    require(nameColumn == null || sheet != null, "--name-column needs --each-row");
-    require(fileColumns.isEmpty() || sheet != null, "--file-column needs --each-row");
+    for (String option : SheetOptions.NAMES) {
+      require(
+          sheet != null || !spec.commandLine().getParseResult().hasMatchedOption(option),
+          option + " needs --each-row");
+    }
     require(
         sheet == null || !spec.commandLine().getParseResult().hasMatchedOption("--input-file"),
         "--input-file is the whole input; leave it out, or --each-row");
@@ -197,7 +189,7 @@ final class EachOptions {
   }
 
   private Items readRows(Path file, RunInput inputs, List<String> fields) {
-    Sheet read = RowItems.read(file, Objects.requireNonNullElse(nameColumn, "name"), fileColumns);
+    Sheet read = RowItems.read(file, sheetOptions.layout());
     RowItems rows = new RowItems(file, read, inputs, fields);
     List<Path> shared = spec.commandLine().getParseResult().matchedOptionValue("--file", List.of());
     Items items =

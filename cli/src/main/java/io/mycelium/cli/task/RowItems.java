@@ -11,7 +11,6 @@ import io.mycelium.sheet.Layout;
 import io.mycelium.sheet.Row;
 import io.mycelium.sheet.RowFile;
 import io.mycelium.sheet.Sheet;
-import io.mycelium.sheet.Spelling;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,8 +42,7 @@ final class RowItems {
     this.fields = fields;
   }
 
-  static Sheet read(Path file, String nameColumn, List<String> fileColumns) {
-    Layout layout = new Layout(List.of(nameColumn), fileColumns, null, null, Spelling.COMMAND_LINE);
+  static Sheet read(Path file, Layout layout) {
     try (InputStream in = Files.newInputStream(file)) {
       return Sheet.read(in.readNBytes(Sheet.MAX_BYTES + 1), layout).requireRows();
     } catch (IOException e) {

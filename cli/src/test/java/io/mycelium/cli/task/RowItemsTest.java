@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.OperationArguments;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.sheet.Sheet;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -52,6 +55,7 @@ final class RowItemsTest {
     Host host = new Host();
     CommandLine line = new CommandLine(host).addMixin("files", new FileOptions());
     line.getCommandSpec().addOption(OptionSpec.builder("--input-file").type(Path.class).build());
+    line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setErr(new PrintWriter(said)).parseArgs(all.toArray(String[]::new));
     assertThat(host.each.isJob()).isTrue();
     return host.each.read(
@@ -92,7 +96,72 @@ final class RowItemsTest {
         .containsExactly(
             "7 {\"k\":1,\"id\":\"7\",\"r1\":\"a.fq\",\"r2\":\"b.fq\"} [a.fq, b.fq] [1, 2]",
             "true {\"k\":1,\"id\":\"true\",\"r1\":\"b.fq\",\"r2\":\"\"} [b.fq] [2]");
-    assertThat(said.toString()).contains("warning: ", "s.csv: line 2: this is the header");
+    assertThat(said.toString()).doesNotContain("warning");
+  }
+
+  private List<String> names(String sheet, String options) throws IOException {
+    return shown(read(sheet, options.split(" "))).stream()
+        .map(item -> item.substring(0, item.indexOf(' ')))
+        .toList();
+  }
+
+  /** Checks that the refusal has the advice, and returns the names that following it gives. */
+  private List<String> namesAfter(String sheet, String options, String advice) throws IOException {
+    assertThatThrownBy(() -> names(sheet, options)).hasMessageContainingAll("s.csv: line", advice);
+    return names(sheet, advice.contains(options) ? advice : options + " " + advice);
+  }
+
+  @Test
+  void rowWithAHash_isRefused_andBothRemediesWork() throws IOException {
+    String sheet = "colour,id\nred,a\n#00f,b\n";
+
+    assertThat(namesAfter(sheet, "--name-column id", "--hash-rows skip")).containsExactly("a");
+    assertThat(namesAfter(sheet, "--name-column id", "--hash-rows keep")).containsExactly("a", "b");
+    assertThat(namesAfter(sheet, "--name-column colour", "--hash-rows keep"))
+        .containsExactly("red", "#00f");
+    assertThat(namesAfter("id,c\na,#00f", "--name-column c", "--hash-rows keep"))
+        .containsExactly("#00f");
+  }
+
+  @Test
+  void severalTables_areRefused_andTheRemedyWorks() throws IOException {
+    String sheet = "[Reads]\nid,n\na,1\n[Cloud]\nid\nb\n";
+
+    assertThat(namesAfter(sheet, "--name-column id", "--section Reads")).containsExactly("a");
+    assertThat(names(sheet, "--name-column id --section [cloud]")).containsExactly("b");
+    assertThatThrownBy(() -> names(sheet, "--name-column id --section Data"))
+        .hasMessageContainingAll("no section 'Data'", "--section Reads");
+    assertThatThrownBy(() -> names("name\na", "--section Data"))
+        .hasMessageContainingAll("no sections", "leave out --section Data");
+    assertThatThrownBy(() -> names(sheet.replace("Reads", "$(it's)"), "--name-column id"))
+        .hasMessageContaining("--section '$(it'\\''s)'");
+  }
+
+  @Test
+  void lanesOfASample_areRefusedUnderOneName_andTheRemedyWorks() throws IOException {
+    String sheet = "id,kind,lane\na,x,1\na,x,2\nb,y,1\n";
+
+    assertThat(namesAfter(sheet, "--name-column id", "--name-column id --name-column lane"))
+        .containsExactly("a/1", "a/2", "b/1");
+    assertThat(names(sheet, "--name-column lane,id")).containsExactly("1/a", "2/a", "1/b");
+    assertThatThrownBy(() -> names(sheet + "A,x,3", "--name-column id,lane"))
+        .hasMessageContainingAll("line 5", "'A' is also on line 2", "case");
+    assertThatThrownBy(() -> names(sheet + "c,x,", "--name-column id,lane"))
+        .hasMessageContainingAll("line 5", "no name in the column 'lane'");
+    assertThatThrownBy(() -> names(sheet + "c".repeat(254) + ",x,1", "--name-column id,lane"))
+        .hasMessageContainingAll("line 5", "255 bytes");
+  }
+
+  @Test
+  void columnsOutsideOfAscii_getTheVariablesThatTheSheetExpects() throws IOException {
+    EachOptions.Items items = read("样本,剂量\na,5", "--name-column=样本", "体重=70");
+    JobItem item = items.stream().apply(List.of(), _ -> {}).findFirst().orElseThrow();
+
+    assertThat(FieldVariables.ofInput(Objects.requireNonNull(item.input())).values())
+        .isEqualTo(
+            Map.of(
+                Sheet.variable("样本"), "a", Sheet.variable("剂量"), "5", Sheet.variable("体重"), "70"));
+    assertThat(said.toString()).doesNotContain("warning");
   }
 
   @Test
@@ -118,8 +187,9 @@ final class RowItemsTest {
   }
 
   @Test
-  void missingOrClashingColumns_areRefused() {
+  void missingOrClashingColumns_areRefused() throws IOException {
     assertThatThrownBy(() -> read("id\na")).hasMessageEndingWith("with --name-column");
+    assertThat(names("id,g\na,b.fq", "--name-column id --file-column g")).containsExactly("a");
     assertThatThrownBy(() -> read("name\na", "--file-column=f"))
         .hasMessageEndingWith("with --file-column");
     assertThatThrownBy(() -> read("name,Read Group\na,1", "read-group:=2"))

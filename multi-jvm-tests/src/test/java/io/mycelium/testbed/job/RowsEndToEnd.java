@@ -62,6 +62,27 @@ final class RowsEndToEnd {
   }
 
   @Test
+  void lanes_getAFolderInThatOfTheirSample_inJobsAndSchedules() throws IOException {
+    write(
+        "lanes.csv",
+        "[Data]\nsample,note,l,r\na,1,left/x.fq,\n#a,3,,\na,2,right/x.fq,\n[Settings]\ntrim,0\n");
+    String rows =
+        " --each-row WORK/lanes.csv --name-column sample --name-column note --file-column l,r --hash-rows skip";
+
+    done("run rows main --output-dir WORK/lanes" + rows);
+    done("schedule add lanes --cron @yearly --component rows --operation main" + rows);
+    done("schedule trigger lanes");
+    done("job status lanes.manual-1 --wait");
+    done("job output lanes.manual-1 --output-dir WORK/scheduled");
+
+    for (String folder : List.of("lanes", "scheduled")) {
+      assertThat(work(folder + "/a").toFile().list()).containsExactlyInAnyOrder("1", "2");
+      assertThat(work(folder + "/a/1/stdout")).hasContent("L a 1");
+      assertThat(work(folder + "/a/2/stdout")).hasContent("R a 2");
+    }
+  }
+
+  @Test
   void reuse_runsOnlyTheNewRow_inAnySpelling() throws IOException {
     write("first.csv", "sample,l,r,note\na,left/x.fq,,1\nb,right/x.fq,,2\n");
     write("second.csv", "Note;Sample;L;R\r\n3;c;left/x.fq;\r\n2;b;right\\x.fq;\r\n1;a;left/x.fq;");
