@@ -84,7 +84,9 @@ final class Header {
     Map<String, String> arguments = new TreeMap<>();
     positions.keySet().forEach(column -> arguments.put(column, values.get(arguments.size())));
     String name =
-        layout.nameColumns().stream().map(arguments::get).collect(Collectors.joining("/"));
+        layout.nameColumns().stream()
+            .map(column -> arguments.getOrDefault(column, ""))
+            .collect(Collectors.joining("/"));
     List<RowFile> files = RowFiles.of(line, layout.fileColumns(), arguments);
     layout.fileColumns().forEach(column -> arguments.put(column, ""));
     files.forEach(file -> arguments.put(file.column(), file.name()));

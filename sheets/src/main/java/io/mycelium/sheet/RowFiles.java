@@ -23,7 +23,8 @@ final class RowFiles {
 
   /** A file for each of the columns whose cell names one; refuses a row with only empty cells. */
   static List<RowFile> of(int line, List<String> columns, Map<String, String> cells) {
-    if (!columns.isEmpty() && columns.stream().map(cells::get).allMatch(""::equals)) {
+    if (!columns.isEmpty()
+        && columns.stream().allMatch(column -> cells.getOrDefault(column, "").isEmpty())) {
       throw Line.refusal(
           line,
           "the row names no file in %s; add the path, remove the line if it is no item, or write '%s' there to run it without a file"

@@ -129,7 +129,7 @@ public record FieldVariables(
       return;
     }
     String value = values.get(exact.getFirst());
-    if (value != null && exact.stream().map(values::get).allMatch(value::equals)) {
+    if (value != null && exact.stream().allMatch(each -> value.equals(values.get(each)))) {
       values.putIfAbsent(name, value);
     } else {
       unusable.add(name);
