@@ -35,6 +35,10 @@ final class FakeSteps implements Steps, TaskContext {
   final List<Item> submitted = new ArrayList<>();
   final Map<String, String> states = new HashMap<>();
   final List<String> cancelled = new ArrayList<>();
+
+  /** The steps that were started without items. */
+  final List<String> announced = new ArrayList<>();
+
   List<Entry> inputs = List.of();
   int mostOpen;
   int starts;
@@ -116,6 +120,10 @@ final class FakeSteps implements Steps, TaskContext {
 
   @Override
   public List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun) {
+    if (items.isEmpty()) {
+      announced.add(step.name());
+      return List.of();
+    }
     List<Status> answers = items.stream().map(item -> start(step, item, dryRun)).toList();
     mostOpen = Math.max(mostOpen, open.size());
     called();

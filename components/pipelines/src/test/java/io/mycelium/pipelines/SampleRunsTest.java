@@ -281,6 +281,18 @@ final class SampleRunsTest {
   }
 
   @Test
+  void rerun_isAnnouncedEvenIfItsStepIsNotReached_butNotByADryRun() {
+    String text = "steps: {a: {run: c/fail}, b: {run: c/b, files: a}}";
+    FakeSteps fleet = fleet(1);
+    var _ = run(text, Map.of("rerun", "b", "dry-run", true), fleet);
+    assertThat(fleet.announced).isEmpty();
+
+    assertThatThrownBy(() -> run(text, Map.of("rerun", "b"), fleet))
+        .hasMessageContaining("step a failed");
+    assertThat(fleet.announced).containsExactly("b");
+  }
+
+  @Test
   void options_withAnUnknownStep_areRefused() {
     for (String option : List.of("until", "rerun", "set")) {
       String value = option.equals("set") ? "cal.x=1" : "cal";
