@@ -38,7 +38,9 @@ public interface Steps {
    * @param itemArguments whether its items bring further arguments, so that {@link #resolve} misses
    *     none. Since API 0.1.3
    * @param rerun whether its tasks run even if they could be reused. Their results then replace the
-   *     earlier ones; those of a limited token only for that token. Since API 0.1.3
+   *     earlier ones; those of a limited token only for that token. From the first call of {@link
+   *     #start}, which needs no items, until the step is recorded as succeeded, no earlier result
+   *     of its operation is reused. Since API 0.1.3
    */
   record Step(
       String name,
@@ -115,8 +117,8 @@ public interface Steps {
    * @param outputs files or lists; of a task that wrote none, its result as the file {@code stdout}
    * @param startedMs when an earlier run's task that has succeeded began to run, since the epoch;
    *     otherwise 0. Since API 0.1.3
-   * @param unfinishedRerun if such a task was a {@linkplain Step#rerun rerun} by a run that has not
-   *     succeeded, a name of that run's request; otherwise empty. Since API 0.1.3
+   * @param unfinishedRerun always empty from a node of version 0.5.0 or later, which itself has the
+   *     next run finish a {@linkplain Step#rerun rerun}. Since API 0.1.3
    */
   record Status(
       State state,

@@ -1,5 +1,6 @@
 package io.mycelium.actors.step;
 
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.body.NetworkTask;
@@ -9,6 +10,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.exec.KilledMarker;
 import java.time.Duration;
 import java.util.NavigableMap;
@@ -51,6 +53,27 @@ public final class ReuseDecisions {
       case SUCCEEDED ->
           distrust(task, ran).or(() -> mismatch(task, recipe, ran, settings).filter(_ -> !own));
     };
+  }
+
+  /**
+   * Why a result is reused only on request, if its program has had a hidden input.
+   *
+   * @param submission the cause of the asker's tasks; a retried run keeps its own results
+   */
+  public static Optional<String> hiddenInput(StoredTask task, Cause submission) {
+    HiddenInput hiddenInput = task.hiddenInput();
+    if (hiddenInput == null
+        || TaskOrigin.Step.starter(submission)
+            .equals(TaskOrigin.Step.starter(task.first().cause()))) {
+      return Optional.empty();
+    }
+    String cause =
+        switch (hiddenInput) {
+          case MACHINE -> "ran without the sandbox";
+          case STATE -> "had files in its state folder";
+        };
+    return Optional.of(
+        "not reused, since the earlier task %s; 'reuse: true' allows it".formatted(cause));
   }
 
   /** Whether a task has yet to start, and may wait for other reasons than this work would. */

@@ -5,6 +5,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.FailureText;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
@@ -62,7 +63,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile boolean waited;
   private volatile boolean started;
   private volatile int exitStatus = -1;
-  private volatile BooleanSupplier outputsClosed = () -> false;
+  private volatile BooleanSupplier stateStaysEmpty = () -> false;
   private boolean hasSecrets;
 
   ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
@@ -127,6 +128,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
     String overQuota = slot.state().overQuota();
     if (resumes) {
       SupervisedFolder found = supervision.orElseThrow().find();
+      stateStaysEmpty =
+          StateWatch.staysEmptySince(slot.request().storage().data(), found.started());
       if (found.hasOutcome()) {
         return found.outcome();
       }
@@ -139,7 +142,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
             WorkingFolder.of(slot, invocation.folders()),
             slot.request().storage().data(),
             invocation.folders());
-    outputsClosed = ClosedOutputs.watch(slot, invocation, folders.state());
+    if (!resumes) {
+      stateStaysEmpty = StateWatch.staysEmpty(folders.state());
+    }
     try (AttemptSettings _ =
         new AttemptSettings(slot.request().facilities(), invocation, folders.secrets())) {
       if (resumes) {
@@ -437,7 +442,19 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   @Override
   public boolean hasClosedOutputs() {
-    return outcome.isDone() && left.isEmpty() && outputsClosed.getAsBoolean();
+    return outcome.isDone()
+        && left.isEmpty()
+        && ClosedOutputs.dependOnState(slot, invocation)
+        && stateStaysEmpty.getAsBoolean();
+  }
+
+  @Override
+  public Optional<HiddenInput> hiddenInput() {
+    // Only a program in a sandbox is ever adopted.
+    if (slot.sandbox() == null && !resumes) {
+      return Optional.of(HiddenInput.MACHINE);
+    }
+    return stateStaysEmpty.getAsBoolean() ? Optional.empty() : Optional.of(HiddenInput.STATE);
   }
 
   @Override

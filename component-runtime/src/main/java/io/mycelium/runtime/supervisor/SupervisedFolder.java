@@ -198,6 +198,11 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
             > 0;
   }
 
+  /** When the program was started. */
+  public FileTime started() throws IOException {
+    return Files.getLastModifiedTime(path.resolve(SCRIPT));
+  }
+
   /** Keeps a success or a failure for a later JVM. */
   public void store(TaskOutcome outcome) {
     switch (outcome) {

@@ -2,6 +2,7 @@ package io.mycelium.runtime.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.ProcFile;
 import io.mycelium.runtime.supervisor.ProcessId;
@@ -53,6 +54,28 @@ final class AdoptionTest extends SupervisedPrograms {
     assertThat(found.path().resolve("stdout"))
         .hasContent(String.join("\n", adopted.log()) + "\ns3cret");
     assertThat(adopt(found).text()).as("after a second crash").isEqualTo(adopted.text());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stateFolder_thatHadContentBeforeTheAdoption_isAHiddenInput(boolean hadContent)
+      throws IOException {
+    SupervisedFolder found =
+        orphan(
+            "echo up >&2; until [ -e $MYCELIUM_OUTPUTS/stop ]; do sleep 0.02; done",
+            Duration.ZERO,
+            LONG);
+    assertThat(SupervisedFolder.pauseAll(List.of(found))).isEmpty();
+    if (hadContent) {
+      Files.delete(Files.createFile(root.resolve("fleet/data/gone")));
+    }
+    Files.createFile(found.path().resolve("outputs/stop"));
+
+    ProgramFixture.Attempt adopted = adopt(found);
+
+    assertThat(adopted.text()).isEmpty();
+    assertThat(adopted.running().hiddenInput().orElse(null))
+        .isEqualTo(hadContent ? HiddenInput.STATE : null);
   }
 
   @Test

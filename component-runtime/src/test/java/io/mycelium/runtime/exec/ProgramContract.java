@@ -3,11 +3,15 @@ package io.mycelium.runtime.exec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.UnloadOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +35,23 @@ abstract class ProgramContract {
   void leavesNoProcess() {
     node.close();
     assertThat(node.living()).isEmpty();
+  }
+
+  @Test
+  void hiddenInput_isTheMachineWithoutASandbox_andElseAStateFolderWithContent() throws IOException {
+    List<Optional<HiddenInput>> found = new ArrayList<>();
+    for (String script : List.of(":", "touch a", "cat a", "rm a", ":")) {
+      ProgramFixture.Attempt attempt = node.run("cd $MYCELIUM_STATE; " + script);
+      assertThat(attempt.text()).isEmpty();
+      found.add(attempt.running().hiddenInput());
+    }
+
+    Optional<HiddenInput> state = Optional.of(HiddenInput.STATE);
+    assertThat(found)
+        .isEqualTo(
+            mode() == ProgramSettings.Mode.OFF
+                ? Collections.nCopies(found.size(), Optional.of(HiddenInput.MACHINE))
+                : List.of(Optional.empty(), state, state, state, Optional.empty()));
   }
 
   @Test

@@ -82,7 +82,7 @@ final class PipelineLoopEndToEnd {
   }
 
   @Test
-  void rerun_thatFails_makesLaterRunsWarnOfTheOlderResults_untilOneSucceeds() throws IOException {
+  void rerun_thatFails_isFinishedByTheNextRun_alsoForAStepThatItHasNotReached() throws IOException {
     // The state folder stands for software on the node, which reuse does not notice.
     program(
         "mixed",
@@ -92,25 +92,51 @@ final class PipelineLoopEndToEnd {
         [ "$(cat tool "$MYCELIUM_INPUTS"/*)" != "$(printf 'broken\\nb')" ] && cat tool
         """);
     Files.writeString(
-        work.resolve("mixed.yaml"), "steps: {s: {run: mixed/main, each: input/*, parallel: 1}}");
+        work.resolve("mixed.yaml"),
+        """
+        steps:
+          s: {run: mixed/main, each: input/*, parallel: 1, reuse: true}
+          t: {run: after/main, files: s, reuse: true}
+        """);
+    program("after", "echo done");
     Files.writeString(work.resolve("a"), "a");
     Files.writeString(work.resolve("b"), "b");
     String onlyA = "pipelines run WORK/mixed.yaml --file WORK/a";
     String both = onlyA + " --file WORK/b";
     verbs.done(words("publish WORK/mixed"));
+    verbs.done(words("publish WORK/after"));
     verbs.done(words("run mixed main tool=old"));
     verbs.done(words(both));
     verbs.done(words(onlyA + " --rerun s"));
-    assertThat(verbs.done(words(both + " --strict"))).contains("s: 2 reused");
+    verbs.done(words(both + " --rerun s --dry-run"));
+    assertThat(verbs.done(words(both))).contains("s: 2 reused", "t: 1 reused");
 
     verbs.done(words("run mixed main tool=broken"));
     verbs.refused(words(both + " --rerun s"));
-    assertThat(verbs.refused(words(both + " --strict")))
-        .contains("step s mixes", "older results of these items: b;", "--rerun s");
-
     verbs.done(words("run mixed main tool=new"));
-    verbs.done(words(both + " --rerun s"));
-    assertThat(verbs.done(words(both + " --strict"))).contains("s: 2 reused");
+    assertThat(verbs.done(words(both))).contains("s: 1 ran, 1 reused");
+    assertThat(verbs.done(words(both))).contains("s: 2 reused", "t: 1 reused");
+
+    verbs.done(words("run mixed main tool=broken"));
+    verbs.refused(words(both + " --rerun s --rerun t"));
+    verbs.done(words("run mixed main tool=new"));
+    assertThat(verbs.done(words(both))).contains("t: 1 ran", "unfinished --rerun");
+  }
+
+  @Test
+  void result_ofAProgramWithState_isReusedOnlyOnRequest() throws IOException {
+    program("counter", "cd \"$MYCELIUM_STATE\"; echo >>calls; wc -l <calls");
+    String step = "steps: {a: {run: counter/main%s}}";
+    Files.writeString(work.resolve("counter.yaml"), step.formatted(""));
+    String run = "pipelines run WORK/counter.yaml --output-dir WORK/counted --overwrite";
+    verbs.done(words(run + " --publish WORK/counter"));
+
+    assertThat(verbs.done(words(run)))
+        .contains("a: 1 ran", "state folder; 'reuse: true' allows it");
+    assertThat(work.resolve("counted/stdout")).hasContent("2");
+
+    Files.writeString(work.resolve("counter.yaml"), step.formatted(", reuse: true"));
+    assertThat(verbs.done(words(run))).contains("a: 1 reused");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.health.Health;
@@ -190,6 +191,11 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   @Override
   public void used(AttemptUsage usage) {
     runner.used(usage);
+  }
+
+  @Override
+  public void had(HiddenInput hiddenInput) {
+    runner.had(hiddenInput);
   }
 
   @Override

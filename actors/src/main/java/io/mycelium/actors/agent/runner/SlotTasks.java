@@ -11,6 +11,7 @@ import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.health.Health;
@@ -172,6 +173,9 @@ public interface SlotTasks {
 
     /** See {@link TaskInvocation.Listener#used}. */
     default void used(AttemptUsage usage) {}
+
+    /** The attempt's program has had this hidden input; its success follows. */
+    default void had(HiddenInput hiddenInput) {}
 
     /** The node lacks disk space for the attempt; its failure follows. */
     default void outOfRoom() {}

@@ -10,6 +10,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FairLine;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.HashMap;
@@ -406,6 +407,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     private final LeaseHolder holder;
     private @Nullable AttemptFiles files;
     private volatile @Nullable AttemptUsage usage;
+    private volatile @Nullable HiddenInput hiddenInput;
     private volatile boolean outOfRoom;
     private volatile boolean lost;
     private volatile FailureCode code = FailureCode.OPERATION_FAILED;
@@ -423,6 +425,11 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     @Override
     public void used(AttemptUsage measured) {
       usage = measured;
+    }
+
+    @Override
+    public void had(HiddenInput input) {
+      hiddenInput = input;
     }
 
     @Override
@@ -462,7 +469,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
     @Override
     public void succeeded(byte[] result) {
-      end(new RunnerReport.Succeeded(holder.task(), holder.attempt(), result, files, usage, null));
+      end(
+          new RunnerReport.Succeeded(
+              holder.task(), holder.attempt(), result, files, usage, hiddenInput));
     }
 
     @Override

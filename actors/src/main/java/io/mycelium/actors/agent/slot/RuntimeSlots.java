@@ -424,10 +424,7 @@ public final class RuntimeSlots implements Slots {
                 : CheckedAttempt.start(
                     component::run, attempt.on(fixedPort), check, listener::health);
         var _ =
-            running
-                .outcome()
-                .thenAccept(
-                    outcome -> end(checked(outcome, call), running.failureCode(), listener));
+            running.outcome().thenAccept(outcome -> end(checked(outcome, call), running, listener));
         return new RuntimeAttempt(running);
       } catch (RejectedExecutionException | IllegalArgumentException e) {
         listener.failing(FailureCode.of(e));
@@ -445,11 +442,14 @@ public final class RuntimeSlots implements Slots {
           : outcome;
     }
 
-    private void end(TaskOutcome outcome, FailureCode code, SlotTasks.Listener listener) {
+    private void end(TaskOutcome outcome, RunningTask attempt, SlotTasks.Listener listener) {
       switch (outcome) {
-        case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
+        case TaskOutcome.Succeeded(byte[] result) -> {
+          attempt.hiddenInput().ifPresent(listener::had);
+          listener.succeeded(result);
+        }
         case TaskOutcome.Failed(String reason) -> {
-          listener.failing(code);
+          listener.failing(attempt.failureCode());
           listener.failed(explained.apply(reason));
         }
         case TaskOutcome.Cancelled() -> listener.cancelled();

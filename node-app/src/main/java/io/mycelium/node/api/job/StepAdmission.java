@@ -183,7 +183,13 @@ public final class StepAdmission {
                 : "it can use " + String.join(" and ", recipe.leftOut());
     return new Admitted(
         new SharedTasks.Asker(
-            who, run.trace(), recipe, recipes.settings(component), erasable, step.rerun()),
+            who,
+            run.trace(),
+            recipe,
+            recipes.settings(component),
+            erasable,
+            step.rerun(),
+            step.reuse().orElse(false)),
         work,
         declared,
         step.reuse().map(wanted -> wanted ? "" : "its step says so").orElse(doubt),

@@ -50,6 +50,8 @@ public final class SharedTasks {
    * @param trace identifies the request; the tasks that have it are its own
    * @param settings see {@link Recipes#settings}
    * @param reruns whether it takes only its own {@linkplain Reruns reruns}
+   * @param takesHiddenInputs whether it has asked for reuse, and so also takes the results of
+   *     programs that have had a hidden input
    */
   public record Asker(
       Principal who,
@@ -57,15 +59,16 @@ public final class SharedTasks {
       Recipe recipe,
       NavigableMap<Long, Digest> settings,
       boolean erasable,
-      boolean reruns) {
-    /** An asker that takes earlier work. */
+      boolean reruns,
+      boolean takesHiddenInputs) {
+    /** An asker that has asked for earlier work. */
     public Asker(
         Principal who,
         String trace,
         Recipe recipe,
         NavigableMap<Long, Digest> settings,
         boolean erasable) {
-      this(who, trace, recipe, settings, erasable, false);
+      this(who, trace, recipe, settings, erasable, false, true);
     }
 
     /** The cause of its submissions. */

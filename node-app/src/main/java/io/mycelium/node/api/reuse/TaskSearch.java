@@ -257,7 +257,9 @@ public final class TaskSearch {
     if (reruns.outdate(task, asker)) {
       return Optional.of("the earlier result is from before an unfinished --rerun");
     }
-    return Optional.empty();
+    return asker.takesHiddenInputs()
+        ? Optional.empty()
+        : ReuseDecisions.hiddenInput(task, asker.cause());
   }
 
   @SuppressWarnings("ReferenceEquality") // Each state of the log is one object.

@@ -6,11 +6,13 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCauses;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
@@ -38,6 +40,7 @@ import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.node.api.task.RecentTasks;
 import io.mycelium.node.api.task.TaskBodies;
+import io.mycelium.runtime.HiddenInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +60,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TaskSearchTest {
   private static final ComponentId COUNT = new ComponentId("count");
@@ -125,6 +130,45 @@ final class TaskSearchTest {
       assertThat(taken.apply(JOB.who()))
           .as("a replaced result does not come back")
           .isEqualTo(TaskOrigin.Step.idOf(KEY, 4));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MACHINE, without the sandbox", "STATE, state folder"})
+  void resultWithAHiddenInput_isTakenOnlyByItsRun_orOnRequest(
+      HiddenInput hiddenInput,
+      String cause,
+      @TempDir Path journal,
+      @TempDir Path node,
+      @TempDir Path bundles)
+      throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      ComponentRegistry registry = published(bundles);
+      Recipe recipe = recipeIn(registry);
+      Function<SharedTasks.Asker, SharedTasks.Found> found =
+          asker -> searchIn(h2, registry).find(asker, KEY, BODY.work());
+      SharedTasks.Asker run = asker(JOB.who(), recipe, "run 1", false);
+      TaskId first = start(log, 1, run);
+      var report = new RunnerReport.Succeeded(first, 1, new byte[0], null, null, hiddenInput);
+      log.write(
+          "Task|" + first,
+          TaskActor.EVENTS,
+          List.of(new TaskEvent.Succeeded(1, new byte[0])),
+          TaskCauses.ofReport(report, run.cause()));
+
+      SharedTasks.Asker later = asker(JOB.who(), recipe, "later 1", false);
+      assertThat(found.apply(later).launch().reason()).contains(cause, "reuse: true");
+      assertThat(
+              List.of(
+                  run,
+                  asker(JOB.who(), recipe, "run retried", false),
+                  new SharedTasks.Asker(JOB.who(), "job.a 1", recipe, run.settings(), false)))
+          .map(asker -> found.apply(asker).task())
+          .containsOnly(first);
+
+      TaskId confined = succeed(log, start(log, 2, asker(JOB.who(), recipe, "other 1", false)));
+      assertThat(found.apply(later).task()).isEqualTo(confined);
     }
   }
 
@@ -219,7 +263,7 @@ final class TaskSearchTest {
   private static SharedTasks.Asker asker(
       Principal who, Recipe recipe, String trace, boolean reruns) {
     return new SharedTasks.Asker(
-        who, trace, recipe, new TreeMap<>(Map.of(Long.MIN_VALUE, KEY)), false, reruns);
+        who, trace, recipe, new TreeMap<>(Map.of(Long.MIN_VALUE, KEY)), false, reruns, false);
   }
 
   private static TaskId succeed(SignedLog log, TaskId task) {
