@@ -283,7 +283,7 @@ final class SampleRunsTest {
   @Test
   void rerun_isAnnouncedEvenIfItsStepIsNotReached_butNotByADryRun() {
     String text = "steps: {a: {run: c/fail}, b: {run: c/b, files: a}}";
-    FakeSteps fleet = fleet(1);
+    FakeSteps fleet = new FakeSteps(1);
     var _ = run(text, Map.of("rerun", "b", "dry-run", true), fleet);
     assertThat(fleet.announced).isEmpty();
 
