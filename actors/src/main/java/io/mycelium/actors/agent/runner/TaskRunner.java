@@ -1,6 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.agent.runner.AttemptRelay.Say;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
@@ -8,9 +8,6 @@ import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FairLine;
-import io.mycelium.runtime.AttemptUsage;
-import io.mycelium.runtime.FailureCode;
-import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,20 +94,6 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private record ReportsDue() implements Message {}
 
   private record RenewalsDue() implements Message {}
-
-  private sealed interface Say {
-    record Progress(double fraction, String message) implements Say {}
-
-    record Status(String json) implements Say {}
-
-    record Checked(Health health) implements Say {}
-
-    record Line(String text) implements Say {}
-
-    record Declared(String token) implements Say {}
-
-    record End(RunnerReport report) implements Say {}
-  }
 
   private final Settings settings;
   private final SlotTasks slot;
@@ -290,7 +273,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     Objects.requireNonNull(live.get(holder)).queued(false);
     continuing.add(start.lease(), Duration.ofMillis(start.continueMs()));
     Objects.requireNonNull(live.get(holder))
-        .runs(slot.run(SlotTasks.Call.of(start), new Relay(getContext().getSelf(), holder)));
+        .runs(slot.run(SlotTasks.Call.of(start), relayOf(holder)));
   }
 
   private void begun(LeaseHolder holder) {
@@ -395,113 +378,14 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     }
   }
 
+  private AttemptRelay relayOf(LeaseHolder holder) {
+    ActorRef<Message> self = getContext().getSelf();
+    return new AttemptRelay(holder, say -> self.tell(new Said(holder, say)));
+  }
+
   private void cancelAll() {
     live.values().forEach(attempt -> continuing.remove(attempt.lease()));
     live.values().forEach(RunnerAttempt::cancel);
     live.values().forEach(cpus::release);
-  }
-
-  /** Forwards the callbacks of an attempt to the runner as messages. */
-  private static final class Relay implements SlotTasks.Listener {
-    private final ActorRef<Message> runner;
-    private final LeaseHolder holder;
-    private @Nullable AttemptFiles files;
-    private volatile @Nullable AttemptUsage usage;
-    private volatile @Nullable HiddenInput hiddenInput;
-    private volatile boolean outOfRoom;
-    private volatile boolean lost;
-    private volatile FailureCode code = FailureCode.OPERATION_FAILED;
-
-    Relay(ActorRef<Message> runner, LeaseHolder holder) {
-      this.runner = runner;
-      this.holder = holder;
-    }
-
-    @Override
-    public void stored(AttemptFiles left) {
-      files = left;
-    }
-
-    @Override
-    public void used(AttemptUsage measured) {
-      usage = measured;
-    }
-
-    @Override
-    public void had(HiddenInput input) {
-      hiddenInput = input;
-    }
-
-    @Override
-    public void outOfRoom() {
-      outOfRoom = true;
-    }
-
-    @Override
-    public void declared(String token) {
-      say(new Say.Declared(token));
-    }
-
-    @Override
-    public void lost() {
-      lost = true;
-    }
-
-    @Override
-    public void progress(double fraction, String message) {
-      say(new Say.Progress(fraction, message));
-    }
-
-    @Override
-    public void status(String json) {
-      say(new Say.Status(json));
-    }
-
-    @Override
-    public void health(Health health) {
-      say(new Say.Checked(health));
-    }
-
-    @Override
-    public void log(String line) {
-      say(new Say.Line(line));
-    }
-
-    @Override
-    public void succeeded(byte[] result) {
-      end(
-          new RunnerReport.Succeeded(
-              holder.task(), holder.attempt(), result, files, usage, hiddenInput));
-    }
-
-    @Override
-    public void failing(FailureCode why) {
-      code = why;
-    }
-
-    @Override
-    public void failed(String reason) {
-      if (lost) {
-        end(new RunnerReport.NotRunning(holder.task(), holder.attempt()));
-        return;
-      }
-      String core = FailureCode.markOf(reason).isPresent() ? null : code.text();
-      end(
-          new RunnerReport.Failed(
-              holder.task(), holder.attempt(), reason, files, outOfRoom, core, usage));
-    }
-
-    @Override
-    public void cancelled() {
-      end(new RunnerReport.Cancelled(holder.task(), holder.attempt(), files, false, usage));
-    }
-
-    private void end(RunnerReport report) {
-      say(new Say.End(report));
-    }
-
-    private void say(Say say) {
-      runner.tell(new Said(holder, say));
-    }
   }
 }

@@ -21,9 +21,7 @@ import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
-import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -358,48 +356,6 @@ public final class RuntimeSlots implements Slots {
         listener.failed(conflict.get());
         return () -> {};
       }
-      TaskInvocation.Listener relay =
-          new TaskInvocation.Listener() {
-            @Override
-            public void progress(double fraction, String message) {
-              listener.progress(fraction, message);
-            }
-
-            @Override
-            public void status(String json) {
-              listener.status(json);
-            }
-
-            @Override
-            public void log(String line) {
-              listener.log(line);
-            }
-
-            @Override
-            public void used(AttemptUsage usage) {
-              listener.used(usage);
-            }
-
-            @Override
-            public void outOfRoom() {
-              listener.outOfRoom();
-            }
-
-            @Override
-            public Optional<Adoptable> adoptable() {
-              return listener.adoptable();
-            }
-
-            @Override
-            public boolean isBatched() {
-              return listener.isBatched();
-            }
-
-            @Override
-            public Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
-              return listener.next(outcome);
-            }
-          };
       try {
         TaskInvocation attempt =
             new TaskInvocation(
@@ -407,7 +363,7 @@ public final class RuntimeSlots implements Slots {
                 call.holder().attempt(),
                 call.operation(),
                 call.input(),
-                relay,
+                new InvocationRelay(listener),
                 AttemptFolders.in(call.folder()),
                 call.priority(),
                 0,

@@ -1,0 +1,51 @@
+package io.mycelium.actors.agent.slot;
+
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.runtime.Adoptable;
+import io.mycelium.runtime.AttemptUsage;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
+import java.util.Optional;
+
+/** Passes the runtime's updates of an attempt on to the listener of its slot. */
+record InvocationRelay(SlotTasks.Listener listener) implements TaskInvocation.Listener {
+  @Override
+  public void progress(double fraction, String message) {
+    listener.progress(fraction, message);
+  }
+
+  @Override
+  public void status(String json) {
+    listener.status(json);
+  }
+
+  @Override
+  public void log(String line) {
+    listener.log(line);
+  }
+
+  @Override
+  public void used(AttemptUsage usage) {
+    listener.used(usage);
+  }
+
+  @Override
+  public void outOfRoom() {
+    listener.outOfRoom();
+  }
+
+  @Override
+  public Optional<Adoptable> adoptable() {
+    return listener.adoptable();
+  }
+
+  @Override
+  public boolean isBatched() {
+    return listener.isBatched();
+  }
+
+  @Override
+  public Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
+    return listener.next(outcome);
+  }
+}
