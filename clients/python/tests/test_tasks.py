@@ -129,10 +129,13 @@ class PipelineTest(FleetTest):
             [step] = json.loads(plan)["items"]
             self.assertEqual((step["would-run"], step["reused"]), (0, 2))
 
-    def test_left_out_folder_is_a_warning_and_fails_a_strict_run(self):
+    def test_left_out_folder_fails_the_run_unless_it_is_not_strict(self):
         self.write("in/full/a", "content")
         (self.work / "in/empty").mkdir()
-        file = self.write("p.yaml", "steps: {twin: {run: probe/copy, each: input/in/*/}}")
+        text = "steps: {twin: {run: probe/copy, each: input/in/*/}}"
+        with self.raises(FailedError, "strict", "in/empty"):
+            self.fleet.pipeline(self.write("p.yaml", text), files=self.work / "in").result(LIMIT)
+        file = self.write("p.yaml", text + "\nstrict: false")
 
         run = self.fleet.pipeline(file, files=iter([self.work / "in"]))
         with self.assertLogs("mycelium") as log:
@@ -151,7 +154,7 @@ class PipelineTest(FleetTest):
     def test_options_choose_the_arguments_and_the_steps_that_run(self):
         text = "steps: {a: {run: probe/echo, with: {n: 1}}, b: {run: probe/fail, files: a}}"
         file = self.write("p.yaml", text)
-        options = {"set": {"a.n": "007", "a.sizes": [1, 2.5]}, "until": "a"}
+        options = {"set": {"a.n": "007", "+a.sizes": [1, 2.5]}, "until": "a"}
 
         first = self.fleet.pipeline(file, id="loop-options", **options)
         [printed] = first.download(self.work / "out", timeout=LIMIT)

@@ -78,9 +78,22 @@ public interface Steps {
    * @param settings a digest of the component's live settings, which also changes with its secrets
    * @param whyNotReused empty if the step takes earlier work
    * @param parallel how many open tasks keep the fleet busy
+   * @param variables those of arguments, such as {@code MYCELIUM_INPUT_RATE}, that the operation's
+   *     command names or that it declares as inputs. Since API 0.1.4
    */
   record Resolved(
-      String version, String content, String settings, String whyNotReused, int parallel) {}
+      String version,
+      String content,
+      String settings,
+      String whyNotReused,
+      int parallel,
+      List<String> variables) {
+    /** The release of a step whose operation names no argument. */
+    public Resolved(
+        String version, String content, String settings, String whyNotReused, int parallel) {
+      this(version, content, settings, whyNotReused, parallel, List.of());
+    }
+  }
 
   /**
    * One task of a step.

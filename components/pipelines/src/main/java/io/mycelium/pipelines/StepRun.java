@@ -97,7 +97,7 @@ final class StepRun {
     } catch (IllegalArgumentException e) {
       throw step.at().refusal(String.valueOf(e.getMessage()));
     }
-    SetArgument.requireRead(step, List.of());
+    SetArgument.requireRead(step, resolved.variables());
   }
 
   /** The step for the version that was chosen. */

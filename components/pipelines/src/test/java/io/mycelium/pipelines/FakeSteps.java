@@ -115,7 +115,7 @@ final class FakeSteps implements Steps, TaskContext {
 
   @Override
   public Resolved resolve(TaskId run, Step step) {
-    return new Resolved("1.0.0", "", tasks.isEmpty() ? "" : laterSettings, "", 4);
+    return new Resolved("1.0.0", "", tasks.isEmpty() ? "" : laterSettings, "", 4, variables);
   }
 
   @Override

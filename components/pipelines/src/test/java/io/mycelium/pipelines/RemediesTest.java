@@ -261,6 +261,7 @@ final class RemediesTest {
           """
           s.<facter>=3   | Did you mean '(.*?)'      | factor=3
           s.<Factor>=3   | Did you mean '(.*?)'      | factor=3
+          s.<sead>=3     | Did you mean '(.*?)'      | factor=2 seed=3
           <s.size>=3     | write '(.*?)=             | factor=2 size=3
           <ss>.factor=3  | Did you mean '(.*?)'      | factor=3
           s.<factor=0.20> | write (\\S*) for a number | factor:=0.20

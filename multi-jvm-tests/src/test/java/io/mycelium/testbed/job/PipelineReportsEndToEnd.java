@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -37,6 +38,7 @@ final class PipelineReportsEndToEnd {
         stamp: {command: [sh, -c, 'echo "$MYCELIUM_TASK $MYCELIUM_SETTING_MODE" >$MYCELIUM_OUTPUTS/stamp']}
         many: {command: [bash, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
         list: {command: [bash, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
+        leave: {command: [sh, -c, 'mkfifo $TMPDIR/p; cat <>$TMPDIR/p >&2 &']}
         rows: {command: [sh, -c, 'seq $(cat $MYCELIUM_INPUTS/*); echo done >$MYCELIUM_OUTPUTS/log']}
       """;
 
@@ -60,22 +62,21 @@ final class PipelineReportsEndToEnd {
     write("samples/few", "3");
     write("samples/many", "20000");
     write("samples/old/nested", "1");
-    write(
-        "gaps.yaml", "{steps: {a: {run: app/rows, each: input/samples/**}}, outputs: a/*/stdout}");
+    String gaps = "steps: {a: {run: app/rows, each: input/samples/**}}\noutputs: a/*/stdout\n";
     String run = "pipelines run WORK/gaps.yaml --file WORK/samples";
+    write("gaps.yaml", gaps);
+    assertThat(refused(run)).contains("old/nested", "'strict: false'");
+    write("gaps.yaml", gaps + "strict: false");
 
-    assertThat(done(run + " --output-dir WORK/gaps-out")).contains("warning: line 1", "old/nested");
+    assertThat(done(run + " --output-dir WORK/gaps-out")).contains("warning: line 2", "old/nested");
     assertThat(work.resolve("gaps-out/few/stdout")).hasContent("1\n2\n3\n");
     assertThat(work.resolve("gaps-out/many/stdout")).content().hasLineCount(20_000);
     assertThat(done("audit why file WORK/gaps-out/few/stdout --all")).contains("samples/few");
     assertThat(done(run + " --dry-run")).contains("old/nested");
     assertThat(refused(run + " --strict")).contains("old/nested");
 
-    Files.createDirectory(work.resolve("samples/empty"));
-    assertThat(
-            done(
-                "schedule add gaps --cron @yearly --component pipelines --operation run --input-file WORK/gaps.yaml --file WORK/samples"))
-        .contains("empty folders: samples/empty");
+    done(
+        "schedule add gaps --cron @yearly --component pipelines --operation run --input-file WORK/gaps.yaml --file WORK/samples");
     done("schedule trigger gaps");
     assertThat(done("task output gaps.manual-1 --wait --output-dir WORK/gaps-out"))
         .contains("old/nested");
@@ -83,8 +84,97 @@ final class PipelineReportsEndToEnd {
     Waiting.awaitTrue(
         "the run's end", LIMIT, () -> done("describe schedule gaps").contains("it has warnings"));
 
+    Files.createDirectory(work.resolve("samples/empty"));
     write("gaps.yaml", "steps: {a: {run: app/rows, each: input/samples/*/}}");
-    assertThat(refused(run + " --strict")).contains("samples/empty");
+    assertThat(refused(run)).contains("samples/empty");
+  }
+
+  @Test
+  void run_whoseFirstStepFindsNothing_succeeds_andSetTakesOnlyKeysThatAreRead() throws IOException {
+    write(
+        "nightly.yaml",
+        """
+        steps:
+          scan: {run: app/many, with: {test: nightly}}
+          work: {run: app/rows, each: scan/*, with: {test: nightly}}
+          merge: {run: app/list, files: work/*/log}
+        """);
+    String run = "pipelines run WORK/nightly.yaml --output-dir WORK/nightly --set ";
+
+    assertThat(done(run + "scan.n=0")).contains("scan: 1 ran", "nothing to do");
+    assertThat(work.resolve("nightly/stdout")).doesNotExist();
+    assertThat(refused(run + "scan.m=2")).contains("'+scan.m=VALUE'", "there are test, n");
+    assertThat(done(run + "scan.n=2 --set +scan.m=2")).contains("work: 2 ran", "merge: 1 ran");
+  }
+
+  @Test
+  void failedRun_showsTheLog_andContinuesAfterTheScriptIsMended() throws IOException {
+    write(
+        "mended/component.yaml",
+        "{component: mended, operations: {test: {command: [sh, test.sh]}}}");
+    write("mended/test.sh", "echo 'no such column' >&2; exit 3");
+    done("publish WORK/mended");
+    write(
+        "mend.yaml",
+        "steps: {first: {run: app/stamp, with: {test: mend}}, second: {run: mended/test, files: first}}");
+    assertThat(refused("pipelines run WORK/mend.yaml"))
+        .contains("first: 1 ran", "second: 1 failed", "| no such column", "step second failed");
+
+    write("mended/test.sh", "echo fine");
+    done("publish WORK/mended");
+
+    assertThat(done("pipelines run WORK/mend.yaml --output-dir WORK/mended-out"))
+        .contains("first: 1 reused", "second: 1 ran");
+    assertThat(work.resolve("mended-out/stdout")).hasContent("fine");
+    Map<String, String> messages =
+        Map.of(
+            "run: appp/stamp", "Did you mean 'app'?",
+            "run: app/stmp", "Did you mean 'stamp'?",
+            "run: app/stamp, options: {retrys: 1}", "Did you mean 'retries'?",
+            "run: app/stamp, options: {node: node-9}", "node-9",
+            "run: app/stamp, options: {on: node-1}", "Did you mean 'node'?",
+            "run: pipelines/run", "can be neither a step nor reused");
+    for (Map.Entry<String, String> bad : messages.entrySet()) {
+      write("bad.yaml", "steps:\n  a: {%s}".formatted(bad.getKey()));
+      assertThat(refused("pipelines check WORK/bad.yaml")).contains("line 2", bad.getValue());
+    }
+  }
+
+  @Test
+  void silentStep_passesOnAnEmptyFile_andOneThatLeavesProcessesIsNotReused() throws IOException {
+    write(
+        "silent.yaml",
+        "{steps: {a: {run: app/many, with: {n: 0}}, b: {run: app/list, files: a/stdout}}, outputs: {a: a, b: b}}");
+    done("pipelines run WORK/silent.yaml --output-dir WORK/silent-out");
+    assertThat(work.resolve("silent-out/a/stdout")).isEmptyFile();
+    assertThat(work.resolve("silent-out/b/stdout")).hasContent("1 files");
+
+    write("silent.yaml", "steps: {a: {run: app/leave}}");
+    assertThat(
+            refused("pipelines run WORK/silent.yaml") + refused("pipelines run WORK/silent.yaml"))
+        .contains("may be incomplete")
+        .doesNotContain("1 reused");
+  }
+
+  @Test
+  void fleetFile_startsAPipeline() throws IOException {
+    write(
+        "fleet.yaml",
+        """
+        schedules:
+          planned:
+            cron: '@yearly'
+            component: pipelines
+            operation: run
+            input:
+              steps:
+                a: {run: app/many, with: {n: 2}}
+        """);
+    done("apply -f WORK/fleet.yaml");
+    done("schedule trigger planned");
+
+    assertThat(done("pipelines follow planned.manual-1 --output-dir WORK/planned-out"))
+        .contains("2 output files");
   }
 
   /** Comes last, since the other tests need reuse. */

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +45,6 @@ final class PipelinesEndToEnd {
         many: {command: [bash, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
         list: {command: [bash, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
         test: {command: [sh, test.sh]}
-        leave: {command: [sh, -c, 'mkfifo $TMPDIR/p; cat <>$TMPDIR/p >&2 &']}
       """;
 
   @RegisterExtension
@@ -167,53 +165,6 @@ final class PipelinesEndToEnd {
         fleet.heal();
       }
     }
-  }
-
-  @Test
-  void failedRun_showsTheLog_andContinuesAfterTheScriptIsMended() {
-    write("mended/test.sh", "echo 'no such column' >&2; exit 3");
-    publish("mended");
-    publish("steady");
-    write(
-        "mend.yaml",
-        "steps: {first: {run: steady/stamp}, second: {run: mended/test, files: first}}");
-    assertThat(refused("pipelines run WORK/mend.yaml"))
-        .contains("first: 1 ran", "second: 1 failed", "| no such column", "step second failed");
-
-    write("mended/test.sh", "echo fine");
-    publish("mended");
-
-    assertThat(done("pipelines run WORK/mend.yaml --output-dir WORK/mended-out"))
-        .contains("first: 1 reused", "second: 1 ran");
-    assertThat(work.resolve("mended-out/stdout")).hasContent("fine");
-    Map.of(
-            "run: stedy/stamp", "Did you mean 'steady'?",
-            "run: steady/stmp", "Did you mean 'stamp'?",
-            "run: steady/stamp, options: {retrys: 1}", "Did you mean 'retries'?",
-            "run: steady/stamp, options: {node: node-9}", "node-9",
-            "run: steady/stamp, options: {on: node-1}", "Did you mean 'node'?",
-            "run: pipelines/run", "can be neither a step nor reused")
-        .forEach(
-            (step, message) -> {
-              write("bad.yaml", "steps:\n  a: {%s}".formatted(step));
-              assertThat(refused("pipelines check WORK/bad.yaml")).contains("line 2", message);
-            });
-  }
-
-  @Test
-  void silentStep_passesOnAnEmptyFile_andOneThatLeavesProcessesIsNotReused() {
-    publish("silent");
-    write(
-        "silent.yaml",
-        "{steps: {a: {run: silent/many, with: {n: 0}}, b: {run: silent/list, files: a/stdout}}, outputs: {a: a, b: b}}");
-    done("pipelines run WORK/silent.yaml --output-dir WORK/silent-out");
-    assertThat(work.resolve("silent-out/a/stdout")).isEmptyFile();
-    assertThat(work.resolve("silent-out/b/stdout")).hasContent("1 files");
-
-    write("silent.yaml", "steps: {a: {run: silent/leave}}");
-    assertThat(done("pipelines run WORK/silent.yaml") + done("pipelines run WORK/silent.yaml"))
-        .contains("may be incomplete")
-        .doesNotContain("1 reused");
   }
 
   @Test
@@ -410,28 +361,6 @@ final class PipelinesEndToEnd {
     } finally {
       done("policy clear");
     }
-  }
-
-  @Test
-  void fleetFile_startsAPipeline() {
-    publish("planned");
-    write(
-        "fleet.yaml",
-        """
-        schedules:
-          planned:
-            cron: '@yearly'
-            component: pipelines
-            operation: run
-            input:
-              steps:
-                a: {run: planned/many, with: {n: 2}}
-        """);
-    done("apply -f WORK/fleet.yaml");
-    done("schedule trigger planned");
-
-    assertThat(done("pipelines follow planned.manual-1 --output-dir WORK/planned-out"))
-        .contains("2 output files");
   }
 
   @Test

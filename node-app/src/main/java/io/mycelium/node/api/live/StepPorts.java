@@ -25,6 +25,7 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Steps;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.extension.Step;
 import io.mycelium.distribution.file.FileStoreException;
@@ -247,8 +248,15 @@ public final class StepPorts {
                 recipe.content().hex(),
                 admission.settingsAndSecrets(recipe).hex(),
                 admitted.whyNotReused(),
-                Math.clamp(
-                    Processors.ITEMS_EACH * places, JobPlan.MIN_WIDTH, JobsApi.MAX_PARALLEL));
+                Math.clamp(Processors.ITEMS_EACH * places, JobPlan.MIN_WIDTH, JobsApi.MAX_PARALLEL),
+                FieldVariables.readBy(
+                    ports
+                        .context()
+                        .registry()
+                        .manifest(recipe.component(), recipe.version())
+                        .orElseThrow()
+                        .manifest(),
+                    step.operation()));
           });
     }
 
