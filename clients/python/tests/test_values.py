@@ -6,6 +6,7 @@ import unittest
 import numpy as np
 import pandas as pd
 
+from mycelium import RefusedError
 from mycelium._bodies import encode_options, value_items
 
 
@@ -53,11 +54,15 @@ class ValueTest(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "line-1: .*'1' twice"):
             inputs([{1: "a", "1": "b"}])
 
+    def test_keys_that_share_a_variable_are_refused_unless_allowed(self):
+        with self.assertRaisesRegex(RefusedError, "line-2.*INPUT_X.*allow_shared_variables=True"):
+            inputs([1, 2], X=1)
+        self.assertEqual(len(value_items([1, 2], "x", {"X": 1}, allows_shared=True)), 2)
+
     def test_value_that_hides_another_is_named_once(self):
         for values, args, message in [
             ([{"m": 1}, {"m": 2}, {"m": 3}], {"m": 1}, "'m' of args.*first in line-2"),
             ([1, 2], {"x": 0}, "'x' of args.*first in line-1"),
-            ([1, 2], {"X": 0}, "MYCELIUM_INPUT_X"),
         ]:
             with self.subTest(message):
                 with self.assertLogs("mycelium") as logged:
@@ -66,8 +71,7 @@ class ValueTest(unittest.TestCase):
                 self.assertRegex(warning, message)
 
     def test_keys_outside_of_ascii_hide_nothing(self):
-        with self.assertNoLogs("mycelium"):
-            inputs([{"剂量": 1, "体重": 2}])
+        self.assertEqual(inputs([{"剂量": 1, "体重": 2}]), ['{"体重":2,"剂量":1}'])
 
     def test_options_take_numpy_values(self):
         self.assertEqual(

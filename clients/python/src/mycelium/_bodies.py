@@ -33,12 +33,12 @@ def checked_id(id: str, max_length: int = 128) -> str:
     return id
 
 
-def encode_input(args: Args) -> str:
+def encode_input(args: Args, allows_shared: bool) -> str:
     if isinstance(args, bytes):
         return _base64(args)
     fields = _fields(args)
-    for warning in _shared_variables(fields):
-        LOG.warning("%s", warning)
+    if not allows_shared:
+        _require_own_variables(fields, "")
     return _base64(_json(fields))
 
 
@@ -63,15 +63,16 @@ def _base64(content: bytes) -> str:
     return base64.b64encode(content).decode()
 
 
-def _shared_variables(fields: Mapping[str, object]) -> Iterator[str]:
+def _require_own_variables(fields: Mapping[str, object], place: str) -> None:
     keys: dict[str, str] = {}
     for key, value in fields.items():
         escaped = "".join(char if char.isascii() else f"U{ord(char):04X}" for char in key)
         variable = re.sub("[^A-Z0-9]", "_", escaped.upper())
         if fields[other := keys.setdefault(variable, key)] != value:
-            yield (
-                f"{other!r} and {key!r} share the variable $MYCELIUM_INPUT_{variable}, which holds"
-                " only one of them; rename one"
+            raise RefusedError(
+                f"{place}{other!r} and {key!r} share the variable $MYCELIUM_INPUT_{variable},"
+                " which holds only one of them; rename one, or pass allow_shared_variables=True"
+                " if the operation does not read that variable"
             )
 
 
@@ -103,7 +104,9 @@ def _text(value: object) -> str:
     return str(value)
 
 
-def value_items(values: Iterable[object], key: str, args: Mapping[str, object]) -> list[Json]:
+def value_items(
+    values: Iterable[object], key: str, args: Mapping[str, object], allows_shared: bool = False
+) -> list[Json]:
     if isinstance(values, str | bytes | Mapping):
         raise TypeError(f"values is a {type(values).__name__}; give a list, or use map_files")
     if is_table(values):
@@ -116,6 +119,8 @@ def value_items(values: Iterable[object], key: str, args: Mapping[str, object]) 
         own = _item_fields(name, from_numpy(value), key)
         for warning in _hidden_values(common, own):
             first_items.setdefault(warning, name)
+        if not allows_shared:
+            _require_own_variables(common | own, f"item {name}: ")
         items.append({"name": name, "input": _base64(_json(common | own))})
     for warning, name in first_items.items():
         LOG.warning("%s (first in %s)", warning, name)
@@ -138,7 +143,6 @@ def _hidden_values(common: dict[str, object], own: dict[str, object]) -> Iterato
     for key, value in own.items():
         if common.get(key, value) != value:
             yield f"an item replaces {key!r} of args; give it in only one place"
-    yield from _shared_variables(common | own)
 
 
 def pages(items: list[Json]) -> Iterator[list[Json]]:

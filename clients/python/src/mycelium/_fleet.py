@@ -84,6 +84,7 @@ class Fleet:
         files: Paths = (),
         id: str | None = None,
         versions: str = "*",
+        allow_shared_variables: bool = False,
         **options: Option,
     ) -> Task:
         """Uploads the files, and starts one task.
@@ -95,12 +96,15 @@ class Fleet:
                 Other work under that id is refused. With `reuse`, the task itself is named after
                 its work.
             versions: The range of acceptable versions.
+            allow_shared_variables: Accepts keys such as "n" and "N", which share a variable, for
+                a program that reads standard input.
             options: Task options with `_` for `-`, such as `retries=2`, `cpus=0.5`, `reuse=True`,
                 `time_limit=60`, `after=[task]`, `after_job=job` or `where={"disk": "ssd"}`.
         """
         id = f"task-{uuid.uuid4()}" if id is None else checked_id(id)
+        input = encode_input(args, allow_shared_variables)
         with concerning("task", id):
-            body = self._work(component, operation, args, files, versions, options)
+            body = self._work(component, operation, input, files, versions, options)
             return self.task(self._start("tasks", id, {"id": id, **body})["name"])
 
     def map(
@@ -115,6 +119,7 @@ class Fleet:
         id: str | None = None,
         versions: str = "*",
         parallel: int | None = None,
+        allow_shared_variables: bool = False,
         **options: Option,
     ) -> Job:
         """Starts a job with one task for each value, as `mycelium run --each-line` does.
@@ -126,10 +131,10 @@ class Fleet:
         NumPy's arrays and scalars are converted. Give a DataFrame as `table.to_dict("records")`.
         An item that replaces a field of `args` causes a warning.
         """
-        items = value_items(values, key, args or {})
+        items = value_items(values, key, args or {}, allow_shared_variables)
         with concerning("job", id := _job_id(id)):
             job = self._check_job(component, operation, id, versions, parallel)
-            work = self._work(component, operation, b"", files, versions, options)
+            work = self._work(component, operation, "", files, versions, options)
             return self._start_job(job, work, items)
 
     def map_files(
@@ -143,6 +148,7 @@ class Fleet:
         id: str | None = None,
         versions: str = "*",
         parallel: int | None = None,
+        allow_shared_variables: bool = False,
         **options: Option,
     ) -> Job:
         """Starts a job with one task for each file, as `mycelium run --each` does.
@@ -152,9 +158,10 @@ class Fleet:
         gets `files`. The other arguments are those of `map`.
         """
         found = job_inputs(each)
+        input = encode_input(args, allow_shared_variables)
         with concerning("job", id := _job_id(id)):
             job = self._check_job(component, operation, id, versions, parallel)
-            work = self._work(component, operation, args, files, versions, options)
+            work = self._work(component, operation, input, files, versions, options)
             items = [
                 {"name": file.name, "files": [file._replace(name=Path(file.name).name).to_json()]}
                 for file in Upload(self._api, self._listener, found).run()
@@ -225,14 +232,14 @@ class Fleet:
         self,
         component: str,
         operation: str,
-        args: Args,
+        input: str,
         files: Paths,
         versions: str,
         options: Mapping[str, Option],
     ) -> Json:
         """The fields that a task and the template of a job share; uploads their files."""
         work: Json = {"component": component, "operation": operation, "versions": versions}
-        work |= {"input": encode_input(args), "options": encode_options(options)}
+        work |= {"input": input, "options": encode_options(options)}
         stored = Upload(self._api, self._listener, task_inputs(files)).run_packed()
         return work | {"files": [file.to_json() for file in stored]}
 

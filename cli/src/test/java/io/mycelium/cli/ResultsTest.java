@@ -195,6 +195,27 @@ final class ResultsTest {
   }
 
   @Test
+  void fields_thatShareAVariable_areRefusedBeforeTheSubmission_unlessAllowed() throws IOException {
+    job("1.0.1");
+    Path list = Files.writeString(temp.resolve("list"), "a\na\na\nb\n");
+    String each = "run app main LINE=a --each-line " + list;
+    String submit = "task submit --component app --input {\"n\":1,\"N\":2}";
+
+    assertThat(said(1, each)).contains("line 4 of", "'LINE' and 'line' share");
+    for (String command :
+        List.of(
+            each,
+            submit,
+            "run app main n=1 N=2",
+            "schedule add s --cron @daily --component app --operation main n=1 N=2")) {
+      assertThat(said(1, command)).contains("share the variable", "--allow-shared-variables");
+    }
+    assertThat(said(0, each + " --allow-shared-variables")).doesNotContain("share the variable");
+    task("t", "succeeded", "1.0.1");
+    assertThat(said(0, submit + " --allow-shared-variables")).doesNotContain("share the variable");
+  }
+
+  @Test
   void namedJob_checksEveryResult() throws IOException {
     String[] versions = new String[51];
     Arrays.fill(versions, "1.0.1");

@@ -210,13 +210,7 @@ final class EachOptions {
         file,
         input,
         text -> {
-          // Two values share a variable without harm while they are equal, as one line may be.
-          Stream<String> common =
-              text.lines()
-                  .filter(line -> !line.isBlank())
-                  .distinct()
-                  .limit(2)
-                  .flatMap(line -> inputs.warnings(fields, input.apply(line)).stream());
+          Stream<String> common = inputs.warnings(fields).stream();
           Stream<String> own =
               inputs.guessesTypes()
                   ? text.lines().map(argument::warning).flatMap(Optional::stream).limit(1)

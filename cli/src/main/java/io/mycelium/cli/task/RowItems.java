@@ -85,7 +85,7 @@ final class RowItems {
 
   /** The warnings about the arguments that all rows share. */
   List<String> warnings() {
-    return inputs.warnings(fields, input(sheet.rows().getFirst()));
+    return inputs.warnings(fields);
   }
 
   private void requireOwnColumns() {

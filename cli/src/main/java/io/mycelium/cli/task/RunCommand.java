@@ -38,6 +38,7 @@ public final class RunCommand extends FleetCommand {
 
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskOptions scheduling = new TaskOptions();
+  @Mixin private final VariableOptions variables = new VariableOptions();
 
   @Mixin private final EachOptions each = new EachOptions();
 
@@ -219,7 +220,8 @@ public final class RunCommand extends FleetCommand {
   }
 
   private RunInput inputs(ApiClient client) {
-    RunInput reader = RunInput.reader(client, component, versions, operation);
+    RunInput reader =
+        RunInput.reader(client, component, versions, operation).checkedBy(variables::checked);
     // The order of the arguments must not change the key.
     return line().getParseResult().hasMatchedOption(TaskOptionTable.REUSE.flag())
         ? reader.sorted()

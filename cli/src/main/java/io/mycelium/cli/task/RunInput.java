@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.output.Refusals;
-import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.OperationArguments;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
@@ -15,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reads the {@code key=value} arguments of an operation that the fleet describes.
@@ -50,18 +49,20 @@ record RunInput(Function<List<String>, byte[]> encoder, Optional<String> declare
   /** Makes the input, and prints the warnings about it. */
   byte[] read(List<String> fields, PrintWriter err) {
     byte[] input = encoder.apply(fields);
-    Warnings.print(warnings(fields, input), err);
+    Warnings.print(warnings(fields), err);
     return input;
   }
 
-  /** The warnings about these arguments, and about an input that has them. */
-  List<String> warnings(List<String> fields, byte[] input) {
+  /** The warnings about these arguments. */
+  List<String> warnings(List<String> fields) {
     return guessesTypes()
-        ? Stream.concat(
-                fields.stream().map(OperationArguments::warning).flatMap(Optional::stream),
-                FieldVariables.ofInput(input).conflicts().stream())
-            .toList()
+        ? fields.stream().map(OperationArguments::warning).flatMap(Optional::stream).toList()
         : List.of();
+  }
+
+  /** The same reader, which checks each input unless the operation declares its fields. */
+  RunInput checkedBy(UnaryOperator<byte[]> check) {
+    return guessesTypes() ? new RunInput(encoder.andThen(check), declared) : this;
   }
 
   /**

@@ -41,6 +41,7 @@ final class ScheduleAddCommand extends FleetCommand {
   private static final Duration CHECK_LIMIT = Duration.ofMinutes(5);
 
   @Mixin private final TaskOptions scheduling = new TaskOptions();
+  @Mixin private final VariableOptions variables = new VariableOptions();
   @Mixin private final EachOptions each = new EachOptions();
 
   @Parameters(
@@ -127,8 +128,8 @@ final class ScheduleAddCommand extends FleetCommand {
     ApiClient client = fleet.client();
     RunInput inputs =
         file == null
-            ? RunInput.reader(client, component, versions, operation)
-            : new RunInput(_ -> InputFile.read(file, false), Optional.empty());
+            ? RunInput.reader(client, component, versions, operation).checkedBy(variables::checked)
+            : new RunInput(_ -> variables.checked(InputFile.read(file, false)), Optional.empty());
     EachOptions.Items items = isJob ? each.read(inputs, fields) : null;
     TaskTemplate task =
         template(client, items == null ? inputs.read(fields, err()) : items.commonInput());
@@ -175,6 +176,12 @@ final class ScheduleAddCommand extends FleetCommand {
           .ifPresent(check -> check(client, check, input));
     }
     List<String> empty = EmptyFolders.in(paths);
+    // For a pipeline, such a folder may be an item, which every run would leave out unnoticed.
+    if (!empty.isEmpty() && BundledExtensions.checkOf(component, operation).isPresent()) {
+      throw new RefusedException(
+          "the runs would not see these empty folders: %s; remove them, or put a file into each"
+              .formatted(String.join(", ", empty)));
+    }
     if (!empty.isEmpty()) {
       note(
           "warning: the runs will not see these empty folders: %s; put a file into each that they need"

@@ -3,10 +3,8 @@ package io.mycelium.cli.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
@@ -30,6 +28,7 @@ final class TaskSubmitCommand extends FleetCommand {
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
   @Mixin private final TaskOptions scheduling = new TaskOptions();
+  @Mixin private final VariableOptions variables = new VariableOptions();
 
   @Option(names = "--id", description = "The task's id; a new one by default.")
   private @Nullable String id;
@@ -69,7 +68,6 @@ final class TaskSubmitCommand extends FleetCommand {
   public Integer call() {
     ApiClient client = fleet.client();
     TaskSubmission task = files.upload(client, scheduling.apply(task(), fleet));
-    Warnings.print(FieldVariables.ofInput(task.input()).conflicts(), err());
     boolean waits = waiting.isWanted() || files.wantsOutputs();
     if (!task.options().containsKey("node") && !output.isForPrograms()) {
       fleet.nodeHint("run the task there").ifPresent(this::note);
@@ -117,7 +115,7 @@ final class TaskSubmitCommand extends FleetCommand {
                 component,
                 versions,
                 operation,
-                inputBytes(),
+                variables.checked(inputBytes()),
                 Map.of()));
   }
 

@@ -110,15 +110,13 @@ final class EachOptionsTest {
   }
 
   @Test
-  void commonArguments_thatStayStringsOrHideTheLine_areNamedOnce(@TempDir Path folder)
-      throws IOException {
+  void commonArguments_thatStayStrings_areNamedOnce(@TempDir Path folder) throws IOException {
     Path list = Files.writeString(folder.resolve("list"), "a\nb\nc\n");
 
-    assertThat(warningsAndInputs(list, List.of("p=5e-8", "X=a", "q:=\"1.10\"", "r=0.5", "s=False")))
+    assertThat(warningsAndInputs(list, List.of("p=5e-8", "q:=\"1.10\"", "r=0.5", "s=False")))
         .containsOnlyOnce("p=5e-8 stays a string; write p:=5e-8 for a number, or p:='\"5e-8\"'")
         .containsOnlyOnce("s:=false")
-        .containsOnlyOnce("'X' and 'x' share")
-        .hasLineCount(4);
+        .hasLineCount(3);
     assertThatThrownBy(() -> warningsAndInputs(list, List.of(), "--line-type=NUMBER"))
         .hasMessageContainingAll("line 1 of", "'a' is not a number");
   }
