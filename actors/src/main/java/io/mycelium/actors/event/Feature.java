@@ -60,6 +60,7 @@ public enum Feature {
   ANNOUNCED_STANDING("0.4.0", "the announcement of a worker's standing", Scope.MEMBERS),
 
   BASELINES("0.5.0", "keeping the releases and settings of a job or a run"),
+  ALLOWED_KILLS("0.5.0", "a task that allows killed processes"),
   ;
 
   /** Which nodes need the version, and whether a use keeps older programs out afterwards. */

@@ -8,6 +8,7 @@ import io.mycelium.actors.task.KeptFiles;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.body.KilledProcesses;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.FileNames;
@@ -100,7 +101,15 @@ public final class BatchTasks {
   /** The ends that an ended batch decides, by item. Every other item runs in a task of its own. */
   static Map<Integer, Launch> outcomes(TaskReply.Description task, JobState job) {
     Map<Integer, Launch> ends = new HashMap<>();
-    items(task).forEach((item, its) -> ends.put(item, Launch.of(its)));
+    items(task)
+        .forEach(
+            (item, its) -> {
+              // The batch's result says that it has succeeded, so only its own task can fail.
+              if (its.phase() != TaskReply.Phase.SUCCEEDED
+                  || !KilledProcesses.spoil(its.body().work().options(), its.outputs())) {
+                ends.put(item, Launch.of(its));
+              }
+            });
     boolean failuresStand =
         !ends.isEmpty()
             && Batch.of(task.body().work().input()).request().equals(job.submitter().trace())

@@ -10,6 +10,7 @@ import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.KilledProcesses;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -372,7 +373,8 @@ final class TaskDecisions {
     }
     long attempt = running.attempt();
     AttemptFiles files = report.files();
-    return switch (report) {
+    return switch (KilledProcesses.judged(
+        report, running.order().options(), running.order().cause())) {
       case RunnerReport.Succeeded succeeded ->
           List.of(new TaskEvent.Succeeded(attempt, succeeded.result(), files));
       case RunnerReport.Failed failed when running.cancelling() ->

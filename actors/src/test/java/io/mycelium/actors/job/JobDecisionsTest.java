@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.exec.KilledMarker;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,6 +177,44 @@ final class JobDecisionsTest {
   void batch_withAResultOfAnOlderNode_hasNoOutcomes() {
     assertThat(List.of("", "text", "null", "[null]", "[{\"number\":1}]"))
         .allMatch(result -> Batch.outcomes(result.getBytes(UTF_8)).isEmpty());
+  }
+
+  @Test
+  void batch_leavesAnItemWhoseProcessesWereKilled_toATaskOfItsOwn() {
+    JobState job =
+        JobState.EMPTY.after(
+            new JobEvent.Submitted(inBatches(Jobs.plan(2, 1), 2), Jobs.ADA, Instant.EPOCH));
+    ItemPage.Item item = new ItemPage.Item("a", new byte[0], List.of());
+    byte[] result =
+        Batch.json(
+            List.of(
+                new Batch.Outcome(1, new byte[0], null), new Batch.Outcome(2, new byte[0], null)));
+    TaskFile marker =
+        new TaskFile(Batch.filePrefix(2) + KilledMarker.NAME, 0, Digest.of(new byte[0]));
+    TaskReply.Description batch =
+        new TaskReply.Description(
+            new JobName("j").batch(job.plan(), 0),
+            BatchTasks.of(job, job.plan().template(), new TreeMap<>(Map.of(0, item, 1, item)))
+                .orElseThrow(),
+            TaskReply.Phase.SUCCEEDED,
+            1,
+            null,
+            "",
+            1,
+            List.of(),
+            List.of(),
+            0,
+            result,
+            "",
+            List.of(marker),
+            List.of(),
+            null,
+            null,
+            null,
+            null,
+            null);
+
+    assertThat(BatchTasks.outcomes(batch, job)).containsOnlyKeys(0);
   }
 
   private static JobPlan inBatches(JobPlan plan, @Nullable Integer batch) {

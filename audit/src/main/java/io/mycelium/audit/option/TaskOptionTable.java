@@ -183,6 +183,17 @@ public final class TaskOptionTable {
               "30min")
           .withFact();
 
+  static final TaskOption<Boolean> ALLOW_KILLED =
+      option(
+              "allow-killed",
+              Feature.ALLOWED_KILLS,
+              new Flag(),
+              work -> work.options().allowKilled())
+          .withFlag("--allow-killed", "")
+          .withHelp(
+              "Accepts the result of a program whose leftover processes, such as a server, had to be killed.",
+              "true");
+
   private record Facts(Map<String, Object> fields) implements ApiRecord {}
 
   private TaskOptionTable() {}
@@ -211,7 +222,9 @@ public final class TaskOptionTable {
         BATCH.read(options).filter(items -> items > 1).orElse(null),
         AFTER_JOB.read(options).orElse(null),
         REUSE.read(options).filter(on -> on).orElse(null),
-        LOST_AFTER.read(options).orElse(null));
+        LOST_AFTER.read(options).orElse(null),
+        null,
+        ALLOW_KILLED.read(options).filter(on -> on).orElse(null));
   }
 
   /** The work with these options; refuses wrong values, and ignores unknown names. */

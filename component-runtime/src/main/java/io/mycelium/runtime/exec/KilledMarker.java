@@ -7,13 +7,13 @@ import java.nio.file.Path;
 
 /**
  * The empty output file of an attempt that succeeded, although processes of an unknown purpose were
- * killed. A heartbeat can't be told from slow work, so whoever takes the result is warned.
+ * killed. A heartbeat can't be told from slow work, so its task fails unless it allows that.
  */
 public final class KilledMarker {
   /** The name of the file, which is no input of later tasks. */
   public static final String NAME = ".mycelium-killed";
 
-  /** The reason and the remedy, for a warning. */
+  /** The reason and the remedy, for a message. */
   public static final String WARNING =
       "processes that the program had left running were killed; let it 'wait' for them, or end them";
 

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param reuse true in a request or a job's template whose tasks are steps; else null
  * @param lostAfter how long the fleet waits for a paused attempt; null for the fleet's setting
  * @param baseline set by a job or a run, not by a user; null if each attempt takes what is current
+ * @param allowKilled true if it succeeds although leftover processes were killed; else null
  */
 public record Scheduling(
     int retries,
@@ -43,7 +44,8 @@ public record Scheduling(
     @Added @Nullable String afterJob,
     @Added @Nullable Boolean reuse,
     @Added @Nullable Duration lostAfter,
-    @Added @Nullable Baseline baseline) {
+    @Added @Nullable Baseline baseline,
+    @Added @Nullable Boolean allowKilled) {
   /** The highest priority; its negative is the lowest. */
   public static final int MAX_PRIORITY = 100;
 
@@ -76,7 +78,7 @@ public record Scheduling(
     }
   }
 
-  /** The options that a user can set. */
+  /** Options without a baseline, which allow no killed processes. */
   public Scheduling(
       int retries,
       int priority,
@@ -88,7 +90,9 @@ public record Scheduling(
       @Nullable String afterJob,
       @Nullable Boolean reuse,
       @Nullable Duration lostAfter) {
-    this(retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, null);
+    this(
+        retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, null,
+        null);
   }
 
   /** Options that leave the wait for a paused attempt to the fleet. */
@@ -142,18 +146,51 @@ public record Scheduling(
   /** The options of an item's own task. */
   public Scheduling unbatched() {
     return new Scheduling(
-        retries, priority, at, after, milliCpus, where, null, afterJob, null, lostAfter, baseline);
+        retries,
+        priority,
+        at,
+        after,
+        milliCpus,
+        where,
+        null,
+        afterJob,
+        null,
+        lostAfter,
+        baseline,
+        allowKilled);
   }
 
   /** The same options for a task that is not repeated after a failure. */
   public Scheduling withoutRetries() {
     return new Scheduling(
-        0, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, baseline);
+        0,
+        priority,
+        at,
+        after,
+        milliCpus,
+        where,
+        batch,
+        afterJob,
+        reuse,
+        lostAfter,
+        baseline,
+        allowKilled);
   }
 
   Scheduling with(@Nullable Baseline other) {
     return new Scheduling(
-        retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, other);
+        retries,
+        priority,
+        at,
+        after,
+        milliCpus,
+        where,
+        batch,
+        afterJob,
+        reuse,
+        lostAfter,
+        other,
+        allowKilled);
   }
 
   /** Whether the task waits for a time or for other tasks. */
@@ -164,8 +201,18 @@ public record Scheduling(
   /** The same options for a task that waits neither for a time nor for other tasks. */
   public Scheduling immediate() {
     return new Scheduling(
-        retries, priority, null, List.of(), milliCpus, where, batch, null, reuse, lostAfter,
-        baseline);
+        retries,
+        priority,
+        null,
+        List.of(),
+        milliCpus,
+        where,
+        batch,
+        null,
+        reuse,
+        lostAfter,
+        baseline,
+        allowKilled);
   }
 
   /** The options that are set, as a submission has them. Stored body digests depend on it. */
@@ -181,6 +228,7 @@ public record Scheduling(
     set.put("after-job", afterJob == null ? "" : afterJob);
     set.put("reuse", reuse == null ? "" : reuse.toString());
     set.put("lost-after", lostAfter == null ? "" : lostAfter.toString());
+    set.put("allow-killed", allowKilled == null ? "" : allowKilled.toString());
     set.values().removeIf(String::isEmpty);
     return set;
   }
