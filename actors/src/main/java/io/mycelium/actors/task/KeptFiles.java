@@ -14,7 +14,7 @@ public final class KeptFiles {
   static List<TaskEvent> keep(TaskState state, long attempt, TaskFile file) {
     TaskEvent.LogKept kept = new TaskEvent.LogKept(attempt, file);
     if (!file.name().equals(STDOUT)) {
-      return TaskDecisions.lacksLog(state, attempt) ? List.of(kept) : List.of();
+      return lacksLog(state, attempt) ? List.of(kept) : List.of();
     }
     List<TaskEvent.LogKept> earlier =
         state instanceof TaskState.Known known
@@ -23,5 +23,19 @@ public final class KeptFiles {
     // INVARIANT: the last such event of an attempt names its log. Readers, and those of version
     // 0.2.0 too, do not look at the file's name.
     return earlier.stream().distinct().count() == 1 ? List.of(kept, earlier.getFirst()) : List.of();
+  }
+
+  /** Whether the attempt is over, and no event names its log. */
+  private static boolean lacksLog(TaskState state, long attempt) {
+    long last =
+        switch (state) {
+          case TaskState.Absent _ -> 0;
+          case TaskState.Waiting waiting -> waiting.attempt();
+          case TaskState.Attempting current -> current.attempt() - 1;
+          case TaskState.Ended ended -> ended.attempt();
+        };
+    return state instanceof TaskState.Known known
+        && (attempt <= last || OfflineRun.isOwn(known.order().task(), attempt))
+        && known.order().logs().stream().noneMatch(kept -> kept.attempt() == attempt);
   }
 }

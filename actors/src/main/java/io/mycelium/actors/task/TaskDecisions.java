@@ -352,20 +352,6 @@ final class TaskDecisions {
     };
   }
 
-  /** Whether the attempt is over, and no event names its log. */
-  static boolean lacksLog(TaskState state, long attempt) {
-    long last =
-        switch (state) {
-          case TaskState.Absent _ -> 0;
-          case TaskState.Waiting waiting -> waiting.attempt();
-          case TaskState.Attempting current -> current.attempt() - 1;
-          case TaskState.Ended ended -> ended.attempt();
-        };
-    return state instanceof TaskState.Known known
-        && (attempt <= last || OfflineRun.isOwn(known.order().task(), attempt))
-        && known.order().logs().stream().noneMatch(kept -> kept.attempt() == attempt);
-  }
-
   /** Handles a runner's report; reports of any attempt but the running one are ignored. */
   static List<TaskEvent> report(TaskState state, RunnerReport report, FleetView view) {
     if (!(state instanceof TaskState.Running running) || running.attempt() != report.attempt()) {
