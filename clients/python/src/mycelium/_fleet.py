@@ -184,13 +184,13 @@ class Fleet:
         """Starts the pipeline in a YAML file, with `files` as its source `input`.
 
         The outputs of the task are those of the pipeline. With `dry_run` no step starts, and the
-        task's result says in JSON which would run, and why. A wait logs the run's warnings, as when
-        a source leaves out items; with `strict`, they fail the run.
+        task's result says in JSON which would run, and why. A run fails if a source leaves out
+        items. A wait logs other warnings; with `strict`, they fail the run too.
 
         Args:
             id: The same call with the same id returns the same run.
-            set: Replaces or adds arguments of steps, as in `{"align.seed": 7}`. The values keep
-                their types.
+            set: Replaces arguments of steps, as in `{"align.seed": 7}`; `"+align.seed"` adds one.
+                The values keep their types.
             until: Runs only these steps and those that they need. The outputs are then theirs.
             rerun: Runs all items of these steps again; later runs reuse the new results.
             keep_going: After a failure, still runs the items that do not depend on it.
