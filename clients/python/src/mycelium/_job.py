@@ -161,7 +161,7 @@ class Job:
         return True
 
     def retry(self) -> None:
-        """Runs the items of an ended job that have not succeeded."""
+        """Runs an ended job's unsuccessful items, with the current releases and settings."""
         self._api.post(route("jobs", self.id, "retry", id=uuid.uuid4()))
 
     def _watch(self, deadline: Deadline) -> Iterator[Json]:

@@ -17,7 +17,7 @@ final class StepChanges {
       return Optional.empty();
     }
     return Optional.of(
-        "the secrets or settings of %s changed before step %s ended, so its tasks may have seen different values; run the pipeline again if that matters"
+        "a secret of %s changed before step %s ended, so its tasks may have seen different values; run the pipeline again if that matters"
             .formatted(step.work().component(), step.step.name()));
   }
 }

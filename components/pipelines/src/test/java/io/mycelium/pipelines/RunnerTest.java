@@ -202,7 +202,7 @@ final class RunnerTest {
   }
 
   @Test
-  void settings_thatChangeDuringARun_giveAWarning_butNotInTheNextRun() {
+  void secrets_thatChangeDuringARun_giveAWarning_butNotInTheNextRun() {
     String pipeline = "steps: {fit: {run: c/fit, each: input}}";
     FakeSteps fleet = fleet(1, 3);
     fleet.laterSettings = "other";
@@ -210,7 +210,7 @@ final class RunnerTest {
     assertThat(run(pipeline, fleet, false).warnings())
         .singleElement()
         .asString()
-        .contains("the secrets or settings of c changed before step fit ended");
+        .contains("a secret of c changed before step fit ended");
     assertThat(run(pipeline, fleet, false).warnings()).isEmpty();
   }
 
