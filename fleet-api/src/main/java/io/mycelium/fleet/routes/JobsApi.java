@@ -80,7 +80,7 @@ public final class JobsApi {
               "/v1/jobs/{job}/retry",
               "retryJob",
               JobFacts.class,
-              "Runs the items of an ended job that have not succeeded")
+              "Runs the items of an ended job that have not succeeded, with the current releases and settings")
           .with(REQUEST_ID);
 
   public static final Operation<Void, Resource> ERASE_JOB =

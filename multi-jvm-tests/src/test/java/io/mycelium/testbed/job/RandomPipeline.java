@@ -134,7 +134,7 @@ final class RandomPipeline {
   }
 
   String yaml() {
-    StringBuilder text = new StringBuilder("steps:\n");
+    StringBuilder text = new StringBuilder("strict: false\nsteps:\n");
     for (Step step : steps.reversed()) {
       String from = step.from().getFirst();
       text.append(
