@@ -2,10 +2,10 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
-import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param lane whose turn it takes among the attempts that wait on the node
    * @param batch whether its input is a batch of a job's items
    * @param adoption null if the attempt must end with its node's incarnation
-   * @param baseline has the attempt's settings; null for the current ones
+   * @param settings the live settings of its job or run; null for the current ones
    */
   record Start(
       Lease lease,
@@ -50,7 +50,7 @@ public sealed interface RunnerCommand extends WireMessage {
       Lane lane,
       boolean batch,
       @Added @Nullable AdoptionTerms adoption,
-      @Added @Nullable Baseline baseline)
+      @Nullable Map<String, String> settings)
       implements RunnerCommand {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Start {

@@ -3,6 +3,7 @@ package io.mycelium.actors.placement;
 import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -233,6 +234,11 @@ public record FleetView(
 
     /** The dependencies of a release on the node, by the rules of the fleet. */
     Besides besides(NodeId node, ReleaseFacts release);
+
+    /** Why the log or the update rules no longer allow one of a baseline's releases on a node. */
+    default Optional<String> objection(NodeId node, ComponentId own, Baseline baseline) {
+      return Optional.empty();
+    }
 
     /** The bundles of a release by platform; empty if it runs on any. */
     default Map<String, ReleaseFacts> bundles(ReleaseFacts release) {

@@ -174,7 +174,7 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
             .allMatch(each -> bound(each.getKey(), node).equals(each.getValue()));
   }
 
-  /** Why the log or the update rules no longer allow one of a baseline's releases on a node. */
+  @Override
   public Optional<String> objection(NodeId node, ComponentId own, Baseline baseline) {
     return baseline.releases(own).stream()
         .flatMap(

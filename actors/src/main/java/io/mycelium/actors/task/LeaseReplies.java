@@ -5,7 +5,9 @@ import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -79,10 +81,19 @@ record LeaseReplies(
       case NODE_ENDED -> nodeEnded(current, text);
       case DRAINED -> carry(current, TaskDecisions.refusedByDrain(current, text));
       case OTHER ->
-          refusal.retryable()
+          refusal.retryable() && !isRuledOut(current)
               ? Decision.none()
               : carry(current, TaskDecisions.lost(current, current.attempt(), text));
     };
+  }
+
+  /** Other tasks wait for the end of a pin; one with a baseline goes to another node, or fails. */
+  private boolean isRuledOut(TaskState.Attempting current) {
+    NetworkTask body = current.order().body();
+    Baseline baseline = body.baseline();
+    ComponentId own = body.loads().getFirst().component();
+    return baseline != null
+        && queue.view().releases().objection(current.node(), own, baseline).isPresent();
   }
 
   private Decision<TaskEvent, TaskState> nodeEnded(TaskState.Attempting current, String reason) {

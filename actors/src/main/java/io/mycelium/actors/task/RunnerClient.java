@@ -4,6 +4,7 @@ import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import java.util.List;
@@ -44,6 +45,7 @@ final class RunnerClient {
     }
     unconfirmed = running.attempt();
     Work work = running.order().body().work();
+    Baseline baseline = work.options().baseline();
     List<Lease> all = running.leases();
     runner.tell(
         new RunnerCommand.Start(
@@ -62,7 +64,7 @@ final class RunnerClient {
             running.order().lane(),
             work.options().batch() != null,
             ports.adoptionRules().terms(running),
-            work.options().baseline()));
+            baseline == null ? null : baseline.settings()));
   }
 
   /** Repeats the order that resumes an adopted attempt, which a recovery may have left unsent. */

@@ -300,6 +300,9 @@ final class JobGuardsEndToEnd {
     done(run + "pinned --where gate=last");
     done("release pin kept 0.1.0");
     done("config set labels.gate last");
+    Waiting.awaitTrue(
+        "refused attempts", LIMIT, () -> events("Task|job.pinned.1", "task.attempt-lost") > 3);
+    done("task cancel job.pinned.1");
     assertThat(refused("job status pinned --wait")).contains("pinned to 0.1.0");
     done("config unset labels.gate");
   }

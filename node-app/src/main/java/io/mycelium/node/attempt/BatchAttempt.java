@@ -172,7 +172,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
                 false,
                 call.milliCpus(),
                 null,
-                call.baseline()),
+                call.settings()),
             this);
     if (isCancelled) {
       running.cancel();

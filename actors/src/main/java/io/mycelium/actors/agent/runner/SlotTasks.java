@@ -5,7 +5,6 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.Adoptable;
@@ -18,6 +17,7 @@ import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,7 @@ public interface SlotTasks {
    * @param batch whether its input is a batch of a job's items
    * @param milliCpus the thousandths of processors that it has reserved
    * @param adoption null if it ends with this incarnation
-   * @param baseline has its settings; null for the current ones
+   * @param settings the live settings of its job or run; null for the current ones
    */
   record Call(
       LeaseHolder holder,
@@ -78,7 +78,7 @@ public interface SlotTasks {
       boolean batch,
       int milliCpus,
       @Nullable Adoption adoption,
-      @Nullable Baseline baseline) {
+      @Nullable Map<String, String> settings) {
 
     /** An attempt of an unknown submitter. */
     public Call(
@@ -104,7 +104,7 @@ public interface SlotTasks {
     public Call in(Path root) {
       return new Call(
           holder, operation, input, files, root, priority, erasable, standing, lane, batch,
-          milliCpus, adoption, baseline);
+          milliCpus, adoption, settings);
     }
 
     /** Whether it resumes a {@linkplain SlotTasks#found found} attempt, and must start nothing. */
@@ -129,7 +129,7 @@ public interface SlotTasks {
           terms == null
               ? null
               : new Adoption(terms, start.milliCpus(), Duration.ofMillis(start.continueMs())),
-          start.baseline());
+          start.settings());
     }
   }
 

@@ -15,15 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 record BaselineSettings(ComponentId component, @Nullable Configuration current, boolean isProgram) {
   /** The values on this node; null for the current ones. */
-  @Nullable Map<String, String> values(@Nullable Baseline baseline) {
-    return baseline != null && current instanceof HeldConfiguration held
-        ? held.valuesWith(baseline.settings())
-        : null;
+  @Nullable Map<String, String> values(@Nullable Map<String, String> live) {
+    return live != null && current instanceof HeldConfiguration held ? held.valuesWith(live) : null;
   }
 
-  /** Why an attempt with this baseline can neither start nor succeed now. */
-  Optional<String> conflict(@Nullable Baseline baseline) {
-    Map<String, String> wanted = isProgram ? null : values(baseline);
+  /** Why an attempt with these live settings can neither start nor succeed now. */
+  Optional<String> conflict(@Nullable Map<String, String> live) {
+    Map<String, String> wanted = isProgram ? null : values(live);
     return wanted == null || current == null || wanted.equals(HeldConfiguration.valuesOf(current))
         ? Optional.empty()
         : Optional.of(

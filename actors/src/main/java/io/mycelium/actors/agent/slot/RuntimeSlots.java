@@ -351,7 +351,7 @@ public final class RuntimeSlots implements Slots {
     }
 
     private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
-      Optional<String> conflict = settings.conflict(call.baseline());
+      Optional<String> conflict = settings.conflict(call.settings());
       if (conflict.isPresent()) {
         listener.failed(conflict.get());
         return () -> {};
@@ -372,7 +372,7 @@ public final class RuntimeSlots implements Slots {
                 call.lane().submitter(),
                 call.lane().job(),
                 call.milliCpus(),
-                settings.values(call.baseline()));
+                settings.values(call.settings()));
         HealthCheck check = checks.get(call.operation());
         RunningTask running =
             check == null
@@ -392,7 +392,7 @@ public final class RuntimeSlots implements Slots {
     private TaskOutcome checked(TaskOutcome outcome, SlotTasks.Call call) {
       return outcome instanceof TaskOutcome.Succeeded
           ? settings
-              .conflict(call.baseline())
+              .conflict(call.settings())
               .<TaskOutcome>map(TaskOutcome.Failed::new)
               .orElse(outcome)
           : outcome;
