@@ -232,6 +232,11 @@ public record FleetView(
      */
     ReleaseFacts takenOn(NodeId node, ReleaseFacts newest, VersionRange range);
 
+    /** Why the node's own pin keeps this release from it; empty if it has no such pin. */
+    default Optional<String> pinAgainst(NodeId node, ReleaseFacts release) {
+      return Optional.empty();
+    }
+
     /** The dependencies of a release on the node, by the rules of the fleet. */
     Besides besides(NodeId node, ReleaseFacts release);
 

@@ -70,7 +70,12 @@ public sealed interface Loads {
       }
       releases.add(release.get());
     }
-    return new These(releases, baseline.dependencies());
+    // The node would refuse the leases, and each try would last until the limit of preparing.
+    Optional<String> pin =
+        releases.stream().flatMap(each -> view.pinAgainst(node, each).stream()).findFirst();
+    return pin.isPresent()
+        ? new Not(pin.get(), true)
+        : new These(releases, baseline.dependencies());
   }
 
   /** These releases on a node, with their dependencies. */

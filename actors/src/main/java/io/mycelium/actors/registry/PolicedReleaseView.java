@@ -104,6 +104,20 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
   }
 
   @Override
+  public Optional<String> pinAgainst(NodeId node, ReleaseFacts release) {
+    ComponentId component = release.component();
+    return policies
+        .rules(component)
+        .rules()
+        .pin(node)
+        .filter(_ -> !bound(component, node).allows(release.version()))
+        .map(
+            pin ->
+                "%s is pinned to %s there, but the work keeps %s; unpin it, or start the work again with that version"
+                    .formatted(component, pin, release.version()));
+  }
+
+  @Override
   public Map<String, ReleaseFacts> bundles(ReleaseFacts release) {
     Map<String, ReleaseFacts> bundles = new TreeMap<>();
     registry.log().release(release.component(), release.version()).stream()

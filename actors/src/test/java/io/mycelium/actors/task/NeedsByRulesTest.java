@@ -16,12 +16,14 @@ import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetView.Besides;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.placement.FleetViews;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleaseView;
 import io.mycelium.actors.registry.PolicedReleases;
 import io.mycelium.actors.registry.Published;
 import io.mycelium.actors.release.Owners;
 import io.mycelium.actors.release.PolicyCache;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.version.Evidence;
 import io.mycelium.actors.version.SeenEvidence;
@@ -43,6 +45,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -264,6 +267,39 @@ class NeedsByRulesTest {
     assertThat(view.besides(node(1), taken))
         .isInstanceOfSatisfying(
             Besides.Found.class, found -> assertThat(found.releases()).hasSize(1));
+  }
+
+  @Test
+  void taskOfAJob_waitsForAnotherNode_thanOneWithItsOwnPinToAnotherVersion() {
+    Version newest = Version.parse("2.1.0");
+    PolicedReleaseView view =
+        knowing(
+            "*",
+            UpdateRules.NONE.withPin(node(1), Version.parse("1.0.0")).withPin(node(2), newest));
+    NetworkTask store =
+        new NetworkTask.RunComponent(STORE, VersionRange.ANY, work("keep"))
+            .withBaseline(new Baseline(newest, false, List.of(), Map.of()));
+    NetworkTask shop =
+        new NetworkTask.RunComponent(SHOP, VersionRange.ANY, work("sell"))
+            .withBaseline(
+                new Baseline(
+                    Version.parse("1.0.0"),
+                    false,
+                    List.of(new NetworkTask.Need(STORE, VersionRange.exactly(newest))),
+                    Map.of()));
+
+    for (NetworkTask body : List.of(store, shop)) {
+      assertThat(placedOn(node(1), body, view))
+          .isInstanceOfSatisfying(
+              Placement.Nowhere.class,
+              nowhere -> assertThat(nowhere.toString()).contains("acme.store is pinned to 1.0.0"));
+      assertThat(placedOn(node(2), body, view)).isInstanceOf(Placement.Here.class);
+      assertThat(placedOn(node(3), body, view)).isInstanceOf(Placement.Here.class);
+    }
+  }
+
+  private static Placement placedOn(NodeId node, NetworkTask body, PolicedReleaseView view) {
+    return Placement.of(TASK, body, new FleetView(List.of(facts(node)), view), Set.of());
   }
 
   /** The fleet of one node as tasks see it, over a registry that calls back. */
