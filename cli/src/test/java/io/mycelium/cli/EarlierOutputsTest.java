@@ -164,6 +164,32 @@ final class EarlierOutputsTest {
   }
 
   @Test
+  void prune_deletesNothing_ifTheIdIsOfATaskWhoseOutputsAreGone() {
+    fetched("only-copy");
+    List<Map<String, Object>> gone =
+        List.of(
+            Map.of("state", "succeeded", "archived", true, "reason", "archived in 1.zip"),
+            Map.of("state", "succeeded", "content", "erased"));
+    for (Map<String, Object> facts : gone) {
+      answers.put("/v1/tasks", resource("first", facts));
+      answers.put("/v1/tasks/first", resource("first", facts));
+
+      assertThat(said(1, "task submit --component app --id first --prune"))
+          .contains("nothing was fetched");
+      assertThat(out.resolve("only-copy")).exists();
+    }
+  }
+
+  @Test
+  void record_isNoOutput_ofAFetchThatNamesNoFolder() {
+    task("t", "succeeded", RECORD);
+    // A fetch must not be able to write into the working folder of the tests.
+    answers.keySet().removeIf(path -> path.startsWith("/v1/files/"));
+
+    assertThat(node.run("task output t").said()).contains(RECORD, "reserved");
+  }
+
+  @Test
   void record_namesNothingOutsideTheFolder_andIsNoOutputOrLink() throws IOException {
     fetched("a");
     Path outside = Files.writeString(temp.resolve("outside"), "x");

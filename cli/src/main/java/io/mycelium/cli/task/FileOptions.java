@@ -106,9 +106,18 @@ final class FileOptions {
   /** Fetches a task's outputs, applies the rule for earlier ones, and returns a sentence. */
   static String fetch(
       ApiClient client, FleetOptions fleet, Task task, OutputFolder into, PrintWriter err) {
+    // Such a task lists no outputs, so the last copies of them would pass for earlier ones.
+    Optional<String> gone = EarlierWork.whyGone(task);
+    if (gone.isPresent()) {
+      throw new RefusedException(
+          "task %s %s, so nothing was fetched; for a new run, give another --id"
+              .formatted(task.id(), gone.get()));
+    }
     FileTransfers transfers = new FileTransfers(client).of(task.id());
     List<NamedFile> outputs = transfers.expand(task.outputs());
     Set<String> names = outputs.stream().map(NamedFile::name).collect(Collectors.toSet());
+    // A folder that gets no record now may get one later.
+    names.forEach(FetchRecord::requireOtherName);
     EarlierOutputs earlier = new EarlierOutputs(into, command(task), fleet);
     if (task.hasSucceeded()) {
       earlier.requireNone(names, () -> into.hasClash(outputs));
