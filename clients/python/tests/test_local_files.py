@@ -4,7 +4,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from mycelium import RefusedError
+from mycelium import RefusedError, Task
 from mycelium._earlier import EarlierOutputs
 from mycelium._files import File
 from mycelium._folder import Folder
@@ -24,6 +24,11 @@ class GrowingNode:
         with self.file.open("ab") as out:
             out.write(b"more")
         return {"facts": {"missing": [], "done": "parts" in target, "received-bytes": 0}}
+
+
+class NodeWithoutSteps:
+    def get(self, _target, _deadline=None):
+        return {"items": []}
 
 
 class LocalFileTest(unittest.TestCase):
@@ -69,6 +74,13 @@ class LocalFileTest(unittest.TestCase):
         self.fetch("old")
         with self.assertRaisesRegex(RefusedError, "partial"):
             self.fetch("new", prune=True, is_whole=False)
+        self.assertTrue((self.out / "old").exists())
+
+    def test_steps_of_a_task_that_has_none_prune_nothing(self):
+        self.fetch("old")
+        task = Task(NodeWithoutSteps(), False, "t", {"state": "succeeded"})
+        with self.assertRaisesRegex(RefusedError, "no steps"):
+            task.download_steps(self.out, prune=True)
         self.assertTrue((self.out / "old").exists())
 
     def test_record_names_nothing_outside_and_is_no_output_or_input(self):

@@ -156,6 +156,11 @@ class Task:
         with concerning("task", self.id):
             self._require_success(timeout, unless=partial)
             chosen = self._chosen(steps)
+            if not chosen and self._success is not None:
+                raise RefusedError(
+                    f"task {self.id} has recorded no steps; download() fetches its own outputs",
+                    "not-found",
+                )
             meter = Meter(self._listener, "download")
             total = sum(step["ran"] + step["reused"] for step in chosen.values())
             succeeded = (item for item in self.items(chosen) if item.state in ("ran", "reused"))
