@@ -23,17 +23,34 @@ record ShellCall(List<String> command, int shell) {
           "(.*/)?(busybox|dumb-init|env|ionice|nice|nohup|setsid|stdbuf|taskset|time|timeout|tini|xvfb-run)");
 
   private static final Pattern WRAPPER_ARGUMENT =
-      Pattern.compile("(?s)(-|[\\w.]+=).*|\\d[\\w.,-]*");
+      Pattern.compile("(?s)(-|[\\w.]+=).*|\\d[\\d.,-]*[smhd]?|\\dx?\\p{XDigit}+");
+
+  /** A wrapper and one of its options whose value is the next word. */
+  private static final Pattern OPTION_WITH_VALUE =
+      Pattern.compile(
+          "(.*/)?(env (-[uC]|--unset|--chdir)|ionice (-c|--class)|nice -n|stdbuf -[ioe]"
+              + "|time (-[apqv]*[fo]|--format|--output)|timeout (-s|--signal))");
 
   /** The index of the word that names the command's program, after wrappers such as {@code env}. */
   static int program(List<String> command) {
+    String wrapper = "";
     int at = 0;
-    while (at + 1 < command.size()
-        && (WRAPPER.matcher(command.get(at)).matches()
-            || (at > 0 && WRAPPER_ARGUMENT.matcher(command.get(at)).matches()))) {
-      at++;
+    while (at + 1 < command.size()) {
+      if (at > 0 && isArgument(wrapper, command.get(at - 1), command.get(at))) {
+        at++;
+      } else if (WRAPPER.matcher(command.get(at)).matches()) {
+        wrapper = command.get(at++);
+      } else {
+        break;
+      }
     }
     return at;
+  }
+
+  private static boolean isArgument(String wrapper, String previous, String word) {
+    return WRAPPER_ARGUMENT.matcher(word).matches()
+        || OPTION_WITH_VALUE.matcher(wrapper + " " + previous).matches()
+        || (previous.matches("(.*/)?timeout") && word.startsWith("$"));
   }
 
   /** The shell that is the command's program, or else the first one that has an inline script. */

@@ -40,14 +40,14 @@ record ShellErrors(YamlField operation, ProgramFiles content, boolean isInFolder
 
   /** The command to sign; refuses a pipe whose failure the shell can't report. */
   List<String> strict(List<String> written) throws IOException {
-    Optional<ShellCall> found = ShellCall.in(written);
-    if (found.isEmpty()) {
-      found = withInterpreter(written);
-    }
-    if (found.isEmpty()) {
-      return written;
-    }
-    ShellCall call = found.get();
+    // A script of the folder may be given a shell to run, as an entry point is.
+    Optional<ShellCall> named = ShellCall.in(written);
+    List<String> command = named.isPresent() ? checked(named.get()) : written;
+    Optional<ShellCall> implied = withInterpreter(command);
+    return implied.isPresent() ? checked(implied.get()) : command;
+  }
+
+  private List<String> checked(ShellCall call) throws IOException {
     if (!call.checksPipes()) {
       if (call.isInline()) {
         refusePipes("the inline script", call.operand(), call, new HashSet<>());

@@ -61,6 +61,10 @@ final class ShellErrorsTest {
           [env, A=1, bash, a]                           ~ false | true
           [env, -u, A, bash, -c, 'false | true']        ~ true
           [nice, -n, 1, ./a]                            ~ '#!/bin/bash\\nfalse | true'
+          [env, -u, A, bash, a]                         ~ false | true
+          [timeout, -s, KILL, 1.5m, ./a]                ~ '#!/bin/bash\\nfalse | true'
+          [./a, sh, -c, 'true']                         ~ '#!/bin/bash\\nfalse | true; "$@"'
+          [./a, sh, -c, 'false; true']                  ~ '#!/bin/bash\\n"$@"'
           [a]                                           ~ '#!/bin/sh\\nfalse; true'
           [./a]                                         ~ '#! /usr/bin/env bash\\nfalse | true'
           [./a]                                         ~ '#!/usr/bin/env -S bash -u\\nfalse | true'
@@ -88,14 +92,30 @@ final class ShellErrorsTest {
         "jq, .a|.b",
         "shellcheck, -s, bash, a",
         "env, A=1, grep, sh, a",
+        "nice, 3dcalc, -a, ./data",
+        "timeout, 5, $MYCELIUM_INPUT_TOOL, ./data",
         "./a",
         "./binary"
       })
   void command_thatNeedsNoOption_staysAsItIs(String words) throws IOException {
     script("a", "#!/usr/bin/env python3\n1 | 2");
     script("binary", "ELF\0|");
+    script("data", "1 2 3");
 
     assertThat(String.join(", ", signed("", "command: [" + words + "]"))).isEqualTo(words);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/usr/bin/time, -v, -o, $MYCELIUM_OUTPUTS/time.txt",
+        "env, -i, stdbuf, -o, L",
+        "timeout, $MYCELIUM_INPUT_LIMIT",
+        "taskset, 0xff, taskset, -c, '0-3,6'"
+      })
+  void shell_behindTheValuesOfWrappers_getsItsOptions(String wrappers) throws IOException {
+    assertThat(signed("", "command: [%s, bash, a]".formatted(wrappers)))
+        .endsWith("bash", "-e", "-o", "pipefail", "a");
   }
 
   @Test
