@@ -436,7 +436,7 @@
           <version>0.27.0</version>
           <configuration>
             <oldVersion>
-              <file><path>${maven.multiModuleProjectDirectory}/compatibility/0.3.0/api/${project.artifactId}.jar</path></file>
+              <file><path>${maven.multiModuleProjectDirectory}/compatibility/0.4.0/api/${project.artifactId}.jar</path></file>
             </oldVersion>
             <newVersion>
               <file><path>${project.build.directory}/${project.build.finalName}.jar</path></file>

@@ -1,13 +1,10 @@
 package io.mycelium.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.persistence.postgres.PostgresServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -34,18 +31,7 @@ final class ReleasedPipelinesEndToEnd {
   ReleasedPipelinesEndToEnd(@TempDir Path temp) throws IOException {
     this.temp = temp;
     this.fleet = new Program(temp, "fleet");
-    this.receiver =
-        HttpServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), WEBHOOK_PORT),
-            0,
-            "/hook",
-            exchange -> {
-              try (exchange) {
-                messages.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-                exchange.sendResponseHeaders(204, -1);
-              }
-            });
-    receiver.start();
+    this.receiver = Samples.receiver(WEBHOOK_PORT, "/hook", messages);
   }
 
   @AfterEach

@@ -2,8 +2,12 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.mycelium.api.Version;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -34,6 +38,9 @@ final class Samples {
   /** The method source of the folders that also have a pipeline on PostgreSQL. */
   static final String SINCE_PIPELINES = "io.mycelium.node.Samples#withPipelines";
 
+  /** The method source of the folders that also have a run over a sheet, and its proof. */
+  static final String SINCE_SHEETS = "io.mycelium.node.Samples#withSheets";
+
   /** The method source of the releases before {@link #last}, for the suite {@code upgrade}. */
   static final String EARLIER = "io.mycelium.node.Samples#earlier";
 
@@ -42,6 +49,7 @@ final class Samples {
 
   private static final Version WITH_PROGRAMS = Version.parse("0.2.0");
   private static final Version WITH_PIPELINES = Version.parse("0.3.0");
+  private static final Version WITH_SHEETS = Version.parse("0.4.0");
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(60);
 
   private Samples() {}
@@ -66,11 +74,19 @@ final class Samples {
 
   /** The folders of the releases since workers, programs and jobs. */
   static List<Path> withPrograms() throws IOException {
-    return all().stream().filter(it -> versionOf(it).compareTo(WITH_PROGRAMS) >= 0).toList();
+    return since(WITH_PROGRAMS);
   }
 
   static List<Path> withPipelines() throws IOException {
-    return all().stream().filter(it -> versionOf(it).compareTo(WITH_PIPELINES) >= 0).toList();
+    return since(WITH_PIPELINES);
+  }
+
+  static List<Path> withSheets() throws IOException {
+    return since(WITH_SHEETS);
+  }
+
+  private static List<Path> since(Version first) throws IOException {
+    return all().stream().filter(release -> versionOf(release).compareTo(first) >= 0).toList();
   }
 
   static Version versionOf(Path release) {
@@ -110,6 +126,24 @@ final class Samples {
   private static void assertAnswer(Surface surface, String request, List<String> recorded)
       throws IOException, InterruptedException {
     assertThat(surface.fields(request)).as(request).containsAll(recorded);
+  }
+
+  /** Starts the server that a sample's webhook posts to. */
+  static HttpServer receiver(int port, String path, List<String> messages) throws IOException {
+    HttpServer server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+            0,
+            path,
+            exchange -> {
+              try (exchange) {
+                messages.add(
+                    new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                exchange.sendResponseHeaders(204, -1);
+              }
+            });
+    server.start();
+    return server;
   }
 
   /** For a view that a node updates in the background. */

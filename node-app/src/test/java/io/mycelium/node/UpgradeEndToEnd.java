@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("upgrade")
 final class UpgradeEndToEnd {
-  private static final String RELEASE_COMMIT = "2d25ae93";
-  private static final String RELEASE_VERSION = "0.3.0";
+  private static final String RELEASE_COMMIT = "83f691abd";
+  private static final String RELEASE_VERSION = "0.4.0";
 
   /** The release's bundles of these are published as 0.1.0, so that today's are always newer. */
   private static final List<String> UPDATED =
@@ -129,7 +129,11 @@ final class UpgradeEndToEnd {
       for (Machine machine : machines) {
         assertThat(fact("node " + machine.node, "version")).isEqualTo(RELEASE_VERSION);
         attempts.expectStopOf(fact("node " + machine.node, "node"));
-        upgrade(machine, load);
+        if (machines.indexOf(machine) % 2 == 0) {
+          restart(machine);
+        } else {
+          upgrade(machine, load);
+        }
         assertThat(fact("node " + machine.node, "version"))
             .isEqualTo(ProgramVersion.CURRENT.toString());
         assertRaftKey();
@@ -196,6 +200,8 @@ final class UpgradeEndToEnd {
         operations:
           main:
             command: [sh, -c, 'cp "$MYCELIUM_INPUTS"/* "$MYCELIUM_OUTPUTS" && echo copied >&2']
+          rest:
+            command: [sh, -c, 'echo resting >&2; sleep 3600']
         """);
     founder.done("publish " + folder);
   }
@@ -281,6 +287,21 @@ final class UpgradeEndToEnd {
       assertThat(temp.resolve(task).resolve("input.txt")).hasContent(task);
       assertThat(founder.done("task logs " + task)).contains("copied");
     }
+  }
+
+  /** The new version takes over a program that the release has started. */
+  private void restart(Machine machine) throws IOException, InterruptedException {
+    String task = "kept-on-" + machine.node;
+    founder.done(
+        "task submit --id %s --component copy --operation rest --on %s"
+            .formatted(task, machine.node));
+    eventually(() -> assertThat(founder.done("task logs " + task)).contains("resting"));
+    machine.installed = Program.HOME;
+    machine.done("restart");
+    eventually(() -> assertThat(fact("task " + task, "adoptions")).isEqualTo("1"));
+    assertThat(fact("task " + task, "attempt")).isEqualTo("1");
+    founder.done("task cancel " + task);
+    eventually(() -> founder.done("status"));
   }
 
   /** Runs the page's lines. The founder has the operator's token. */

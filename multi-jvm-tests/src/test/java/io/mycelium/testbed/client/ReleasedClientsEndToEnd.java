@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("upgrade")
 final class ReleasedClientsEndToEnd {
-  private static final String RELEASE_COMMIT = "2d25ae93";
-  private static final String RELEASE_VERSION = "0.3.0";
+  static final String RELEASE_COMMIT = "83f691abd";
+  private static final String RELEASE_VERSION = "0.4.0";
 
   @RegisterExtension
   static final FleetExtension FLEET =
