@@ -53,7 +53,7 @@
 
     <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
     <program.version>0.5.0</program.version>
-    <component-api.version>0.1.3</component-api.version>
+    <component-api.version>0.1.4</component-api.version>
     <!-- The API that a first-party component declares. One that uses a later addition overrides it. -->
     <component-api.range>^0.1.0</component-api.range>
 

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>component-api</artifactId>
-  <version>0.1.3</version>
+  <version>0.1.4</version>
   <name>Mycelium :: component-api</name>
   <description>What a component author compiles against. JDK only.</description>
 

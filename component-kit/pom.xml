@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>component-kit</artifactId>
-  <version>0.1.3</version>
+  <version>0.1.4</version>
   <packaging>maven-plugin</packaging>
   <name>Mycelium :: component-kit</name>
   <description>For component authors: a Maven plugin that lints, bundles and signs a component, and a JUnit extension that runs it.</description>

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>multi-jvm-tests</artifactId>
-  <version>0.1.3</version>
+  <version>0.1.4</version>
   <name>Mycelium :: multi-jvm-tests</name>
   <description>The fleet test harness: real JVMs, faults, checkers.</description>
 

@@ -16,7 +16,7 @@
   <description>Runs pipelines, and repeats only the work that has changed.</description>
 
   <properties>
-    <component-api.range>^0.1.3</component-api.range>
+    <component-api.range>^0.1.4</component-api.range>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
     <dependency>
       <groupId>io.mycelium</groupId>
       <artifactId>component-api</artifactId>
-      <version>0.1.3</version>
+      <version>0.1.4</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -26,7 +26,7 @@
     <dependency>
       <groupId>io.mycelium</groupId>
       <artifactId>component-kit</artifactId>
-      <version>0.1.3</version>
+      <version>0.1.4</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -51,7 +51,7 @@
       <plugin>
         <groupId>io.mycelium</groupId>
         <artifactId>component-kit</artifactId>
-        <version>0.1.3</version>
+        <version>0.1.4</version>
         <executions>
           <execution>
             <goals><goal>bundle</goal></goals>

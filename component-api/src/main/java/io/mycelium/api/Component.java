@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public interface Component {
   /** The version of this API; the API range in a component's manifest must contain it. */
-  Version API_VERSION = Version.parse("0.1.3");
+  Version API_VERSION = Version.parse("0.1.4");
 
   /** The longest time by which one call of {@link #defer} can postpone an update. */
   Duration MAX_DEFER = Duration.ofSeconds(60);

@@ -59,6 +59,7 @@ public enum Feature {
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
   ANNOUNCED_STANDING("0.4.0", "the announcement of a worker's standing", Scope.MEMBERS),
 
+  COMPONENT_API_0_1_4("0.5.0", "a release for the component API 0.1.4"),
   BASELINES("0.5.0", "keeping the releases and settings of a job or a run"),
   ALLOWED_KILLS("0.5.0", "a task that allows killed processes"),
   ;

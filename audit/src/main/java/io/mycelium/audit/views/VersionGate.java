@@ -43,7 +43,8 @@ public final class VersionGate {
           Version.parse("0.1.0"), Feature.BASICS,
           Version.parse("0.1.1"), Feature.COMPONENT_API_0_1_1,
           Version.parse("0.1.2"), Feature.COMPONENT_API_0_1_2,
-          Version.parse("0.1.3"), Feature.COMPONENT_API_0_1_3);
+          Version.parse("0.1.3"), Feature.COMPONENT_API_0_1_3,
+          Version.parse("0.1.4"), Feature.COMPONENT_API_0_1_4);
 
   private static final Comparator<Feature> OLDEST_FIRST = Comparator.comparing(Feature::since);
 
