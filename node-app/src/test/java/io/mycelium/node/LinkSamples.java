@@ -58,6 +58,7 @@ final class LinkSamples {
           Map.entry(String.class, "127.0.0.1"),
           Map.entry(Duration.class, Duration.ofSeconds(40)),
           Map.entry(Instant.class, Instant.ofEpochSecond(5)),
+          Map.entry(Integer.class, 3),
           Map.entry(ActorRef.class, CallbackRef.nobody()),
           Map.entry(ComponentId.class, new ComponentId("sample")),
           Map.entry(Digest.class, Digest.ofHex(HEX)),

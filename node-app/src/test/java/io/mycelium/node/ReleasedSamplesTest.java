@@ -31,11 +31,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ReleasedSamplesTest {
   /**
    * A usual absolute path, a file URL but that of the sample, or a member address off loopback. The
-   * pattern begins with the slash that they share, which keeps the search of large files fast.
+   * pattern begins with the slash that they share, which keeps the search of large files fast. A
+   * path below a digest belongs to an unpacked image.
    */
   private static final Pattern PATH_OR_HOST =
       Pattern.compile(
-          "/(?:(?<![A-Za-z]/)(tmp|home|root|work|Users|var|opt|usr|mnt|srv)/[\\w./-]+"
+          "/(?:(?<![A-Za-z]/)(?<![0-9a-f]{64}/)(tmp|home|root|work|Users|var|opt|usr|mnt|srv)/[\\w./-]+"
               + "|(?<=file:/)(?!//mycelium-sample/)[\\w./-]+"
               + "|(?<=:/)(?<!ssh:/)/[\\w-]+@(?!127\\.)[\\w.-]+)");
 
