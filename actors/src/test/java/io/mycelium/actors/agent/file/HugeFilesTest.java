@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
@@ -96,14 +97,16 @@ final class HugeFilesTest extends FileFleetFixture {
   @Test
   void read_ofARestoredCopy_reportsItsVerification_insteadOfWaitingForIt() throws IOException {
     var _ = sparse(stored("first"), StoredFile.MAX_BYTES, new byte[0]);
-    var _ = fleet.start("first");
+    StoredFile file = new StoredFile(NAME, StoredFile.MAX_BYTES);
+    FileFleet.Node first = fleet.start("first");
     try {
-      assertThatThrownBy(
-              () -> end(fleet.start("second"), new StoredFile(NAME, StoredFile.MAX_BYTES), 1))
+      assertThatThrownBy(() -> end(fleet.start("second"), file, 1))
           .hasMessageContainingAll("is verifying its copy", "of 1048576 MiB", "try again");
     } finally {
-      // This ends the hashing.
+      // This ends the hashing, which then changes the folder. That must be over before it is
+      // deleted.
       Files.write(stored("first"), new byte[0]);
+      first.files.fetcher().huge().awaitVerified(file, Progress.NONE);
     }
   }
 
