@@ -70,7 +70,7 @@ public sealed interface Loads {
       }
       releases.add(release.get());
     }
-    // The node would refuse the leases, and each try would last until the limit of preparing.
+    // The node would refuse the leases, which costs an attempt.
     Optional<String> pin =
         releases.stream().flatMap(each -> view.pinAgainst(node, each).stream()).findFirst();
     return pin.isPresent()

@@ -29,7 +29,7 @@ record RegisteredActors(
     Function<ActorRef<?>, Optional<NodeId>> home,
     Predicate<NodeId> isArriving)
     implements NodeActors {
-  private static final Duration FIND_LIMIT = Duration.ofSeconds(1);
+  private static final Duration FIND_LIMIT = Duration.ofSeconds(3);
   private static final Executor SOON = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
   private record Registered<C>(ActorRef<C> actor, Scheduler scheduler) implements Found<C> {
