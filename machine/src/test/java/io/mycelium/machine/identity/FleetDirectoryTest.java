@@ -306,11 +306,11 @@ final class FleetDirectoryTest {
   @Test
   void open_ofANewerLayout_isRefused() throws IOException {
     FleetDirectory fleet = found("a");
-    Files.writeString(fleet.root().resolve("fleet.json"), "{\"layout\":3,\"fleet\":\"x\"}");
+    Files.writeString(fleet.root().resolve("fleet.json"), "{\"layout\":4,\"fleet\":\"x\"}");
     assertThatThrownBy(() -> found("a"))
         .isInstanceOf(WardenException.class)
-        .hasMessageContaining("layout 3")
-        .hasMessageContaining("up to 2");
+        .hasMessageContaining("layout 4")
+        .hasMessageContaining("up to 3");
   }
 
   @Test
