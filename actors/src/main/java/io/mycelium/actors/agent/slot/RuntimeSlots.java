@@ -352,7 +352,8 @@ public final class RuntimeSlots implements Slots {
 
     private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
       Optional<String> conflict = settings.conflict(call.settings());
-      if (conflict.isPresent()) {
+      // A program that still runs must be adopted, and fails at its end.
+      if (conflict.isPresent() && !call.resumes()) {
         listener.failed(conflict.get());
         return () -> {};
       }

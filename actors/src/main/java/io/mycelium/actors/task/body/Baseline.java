@@ -4,6 +4,7 @@ import io.mycelium.actors.task.body.NetworkTask.Need;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +19,28 @@ import java.util.stream.Stream;
  * @param aboveBound whether that version was asked for although the update rules were at an older
  *     one, so that no rollback concerns it
  * @param dependencies one version of each, after its own dependencies
- * @param settings the component's live settings for all scopes, by {@code KEY on SCOPE}
+ * @param settings the component's live settings for all scopes, by {@code KEY on SCOPE}; for a task
+ *     with a key also {@link #FILE}
  */
 public record Baseline(
     Version version, boolean aboveBound, List<Need> dependencies, Map<String, String> settings) {
+  /**
+   * The entry of the settings that has a digest of the component's values in the settings file, as
+   * the task's key has them. The values themselves may be secrets, so no event has them.
+   */
+  public static final String FILE = "mycelium.conf";
+
   /** Copies the collections; the stored form needs a fixed order. */
   public Baseline {
     dependencies = List.copyOf(dependencies);
     settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+  }
+
+  /** The same for tasks that run only where the settings file has the values with this digest. */
+  public Baseline withFile(Digest values) {
+    Map<String, String> all = new TreeMap<>(settings);
+    all.put(FILE, values.hex());
+    return new Baseline(version, aboveBound, dependencies, all);
   }
 
   /** The reason for a failure of work whose baseline can't be kept, with the remedy. */

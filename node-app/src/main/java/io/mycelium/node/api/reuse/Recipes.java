@@ -2,6 +2,7 @@ package io.mycelium.node.api.reuse;
 
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
@@ -47,6 +48,7 @@ public record Recipes(
               .formatted(component));
     }
     Map<SettingId, String> settings = current.settings();
+    Baseline baseline = current.baseline();
     return new Recipe(
         component,
         manifest.version(),
@@ -56,7 +58,7 @@ public record Recipes(
         !offers(manifest).isEmpty()
             || releases.stream().anyMatch(release -> release.bundles().count() > 1)
             || settings.keySet().stream().anyMatch(id -> !id.on().equals(SettingsApi.ALL)),
-        current.baseline());
+        baseline == null ? null : baseline.withFile(digest(component, Map.of())));
   }
 
   /** The plan with a baseline of this moment; in a recipe, if it has the option {@code reuse}. */
