@@ -10,6 +10,7 @@ import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import java.time.InstantSource;
@@ -70,6 +71,21 @@ final class StepLogActorTest {
 
     assertThat(steps.items("count")).containsExactly(new StepsRecorded.Item("a", "step.a", "ran"));
     assertThat(steps.request()).isEqualTo("request 2");
+  }
+
+  @Test
+  void reusedTask_isKnownThroughAllAttempts_untilARetry() {
+    RunSteps steps = new RunSteps();
+    steps.add(recorded(1, "a", "reused"));
+    steps.add(new StepsRecorded(2, "request 1", recorded(2, "b", "reused").steps()));
+    steps.add(new StepsRecorded(3, "request 1", recorded(3, "b", "running").steps()));
+
+    assertThat(steps.reused("request 1", "count", "a")).contains(new TaskId("step.a"));
+    assertThat(steps.reused("request 1", "count", "b")).isEmpty();
+    assertThat(steps.reused("request 1", "split", "a")).isEmpty();
+    assertThat(steps.reused("request 4", "count", "a")).isEmpty();
+    steps.add(recorded(4, "c", "ran"));
+    assertThat(steps.reused("request 4", "count", "a")).isEmpty();
   }
 
   @Test

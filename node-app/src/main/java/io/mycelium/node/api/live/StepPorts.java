@@ -60,6 +60,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Serves {@link Steps} to the components on this member, and their routes. */
 public final class StepPorts {
@@ -309,7 +310,8 @@ public final class StepPorts {
           // The answer ends early, so the next call begins with this item.
           break;
         }
-        wanted.add(new Wanted(admitted.key(step, item, work, run.id()), work));
+        wanted.add(
+            new Wanted(admitted.key(step, item, work, run.id()), work, reused(run, step, item)));
       }
       SharedTasks.Asker asker = admitted.asker();
       List<SharedTasks.Found> found = shared.findAll(asker, wanted, room);
@@ -323,6 +325,15 @@ public final class StepPorts {
               .boxed()
               .gather(Gatherers.mapConcurrent(AT_ONCE, i -> take(run, step, () -> taken.apply(i))))
               .toList());
+    }
+
+    /** The task whose result an earlier attempt of the run has reused for an item. */
+    private @Nullable TaskId reused(StepAdmission.Run run, Step step, Item item) {
+      return run.task().state().attempt() == 1
+          ? null
+          : records
+              .read(run.id(), steps -> steps.reused(run.trace(), step.name(), item.name()))
+              .orElse(null);
     }
 
     private Status take(StepAdmission.Run run, Step step, Supplier<SharedTasks.Found> taken) {

@@ -50,8 +50,17 @@ public final class TaskSearch {
   private final Function<StoredTask, Optional<String>> whyGone;
   private volatile @Nullable RanReleases releases;
 
-  /** Work with its key. */
-  public record Wanted(Digest key, Work work) {}
+  /**
+   * Work with its key.
+   *
+   * @param reused the result that the asker has already taken for it, and keeps despite reruns
+   */
+  public record Wanted(Digest key, Work work, @Nullable TaskId reused) {
+    /** Work for which the asker has taken no result. */
+    public Wanted(Digest key, Work work) {
+      this(key, work, null);
+    }
+  }
 
   /** A search in this journal; {@code whyGone} says why a task's outputs can't be had. */
   public TaskSearch(
@@ -175,6 +184,16 @@ public final class TaskSearch {
       Wanted wanted,
       List<Optional<StoredTask>> tasks,
       Function<StoredTask, Optional<String>> whyGone) {
+    // It has passed all checks, so only what would rule out an own result does so now.
+    Optional<StoredTask> kept =
+        tasks.stream()
+            .flatMap(Optional::stream)
+            .filter(task -> task.hasSucceeded() && task.first().task().equals(wanted.reused()))
+            .filter(task -> objection(asker, task, true, whyGone).isEmpty())
+            .findFirst();
+    if (kept.isPresent()) {
+      return found(kept.get(), isOwn(asker, kept.get()));
+    }
     int replaced = Reruns.replaced(tasks, asker.who().name());
     String objection = "";
     for (int index = 0; index < tasks.size(); index++) {

@@ -212,6 +212,34 @@ final class TaskSearchTest {
   }
 
   @Test
+  void reusedResult_isKeptDespiteTheRerunOfAnotherRun_unlessItsOutputsAreGone(
+      @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      ComponentRegistry registry = published(bundles);
+      SharedTasks.Asker run = asker(JOB.who(), recipeIn(registry), "run 1", false);
+      SharedTasks.Asker other = asker(JOB.who(), run.recipe(), "other 1", true);
+      TaskId first = succeed(log, start(log, 1, JOB));
+      List<TaskSearch.Wanted> wanted = List.of(new TaskSearch.Wanted(KEY, BODY.work(), first));
+      TaskSearch search =
+          new TaskSearch(
+              new NoEntities(),
+              h2.store().reader(),
+              registry,
+              task -> Optional.of("gone").filter(_ -> task.first().task().equals(first)));
+
+      new UnfinishedReruns(h2.store().reader()).begin(other, "s", "main", new RerunStore(log));
+      assertThat(search.findAll(run, wanted, 1, _ -> true).getFirst().task()).isEqualTo(first);
+
+      TaskId second = succeed(log, start(log, 2, other));
+      SharedTasks.Found kept = search.findAll(run, wanted, 1, _ -> true).getFirst();
+      assertThat(kept.task()).isEqualTo(first);
+      assertThat(kept.isOwn()).isFalse();
+      assertThat(search.findAll(run, wanted, 1, _ -> false).getFirst().task()).isEqualTo(second);
+    }
+  }
+
+  @Test
   void group_endsWhenItsRoomIsUsed_andTakesNoTaskWhoseOutputsAreGone(
       @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
     try (H2Log h2 = new H2Log(journal)) {
