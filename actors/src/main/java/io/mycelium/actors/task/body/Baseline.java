@@ -46,7 +46,7 @@ public record Baseline(
   /** The reason for a failure of work whose baseline can't be kept, with the remedy. */
   public static String lost(String why) {
     return why
-        + "; a job or a run keeps the releases and settings of its start, so retry it or start it again to take the current ones";
+        + "; a job or a run keeps the releases and settings of its start, also if one of its tasks is retried; to take the current ones, retry all of it with 'job retry JOB' or 'task retry RUN', or start it again";
   }
 
   /** The release of the task's own component, and then the dependencies. */

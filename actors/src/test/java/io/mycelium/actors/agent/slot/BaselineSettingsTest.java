@@ -26,7 +26,8 @@ final class BaselineSettingsTest {
 
     assertThat(program.values(first)).isEqualTo(first);
     assertThat(program.conflict(first)).isEmpty();
-    assertThat(java.conflict(first).orElseThrow()).contains("settings of fit have changed");
+    assertThat(java.conflict(first).orElseThrow())
+        .contains("settings of fit have changed", "'job retry JOB'", "'task retry RUN'");
     assertThat(java.conflict(null)).isEmpty();
   }
 

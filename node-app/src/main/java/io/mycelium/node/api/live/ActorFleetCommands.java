@@ -10,7 +10,6 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.Work;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -367,9 +366,7 @@ final class ActorFleetCommands implements FleetCommands {
               .formatted(task));
     }
     // The description has the files of the predecessors among its inputs.
-    Work work = known.body().work();
-    NetworkTask body =
-        TaskBodies.withVersion(known.body().with(work.with(work.options().immediate())), version);
+    NetworkTask body = TaskBodies.ofRerun(known.body(), version);
     return accept(newId, body, cause(who, "rerun"), who, UnaryOperator.identity());
   }
 

@@ -116,4 +116,11 @@ public final class TaskBodies {
           new NetworkTask.HostVirtualMachine(only, memory, work);
     };
   }
+
+  /** The work for a rerun, which starts at once and belongs to no job or run. */
+  public static NetworkTask ofRerun(NetworkTask body, Version version) {
+    Work work = body.work();
+    return withVersion(body.with(work.with(work.options().immediate())), version)
+        .withBaseline(null);
+  }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
@@ -40,6 +42,19 @@ final class TaskBodiesTest {
         .hasMessageContaining("'../a' must be a relative path");
     assertThatThrownBy(() -> TaskBodies.of(task.withFiles(List.of(new NamedFile("a", 3, "ab")))))
         .hasMessageContaining("input file 'a': digest 'ab'");
+  }
+
+  @Test
+  void ofRerun_keepsTheVersion_butNotTheBaselineOfAJobOrRun() {
+    Version version = Version.parse("1.2.3");
+    NetworkTask alone = TaskBodies.of(task("run-component", "c", Map.of()));
+    NetworkTask item =
+        alone.withBaseline(new Baseline(version, false, List.of(), Map.of("mode", "first")));
+
+    NetworkTask rerun = TaskBodies.ofRerun(item, version);
+
+    assertThat(rerun.baseline()).isNull();
+    assertThat(rerun.loads().getFirst().range()).isEqualTo(VersionRange.exactly(version));
   }
 
   @Test
