@@ -31,6 +31,22 @@ class NodeWithoutSteps:
         return {"items": []}
 
 
+class NodeWithSteps:
+    """Has the steps a and b, each with one task that has printed its result."""
+
+    def __init__(self):
+        self.results = {"a": "of a", "b": "of b"}
+
+    def get(self, target, _deadline=None):
+        name = target.partition("?")[0].rpartition("/")[2]
+        if name == "steps":
+            facts = {"state": "succeeded", "ran": 1, "reused": 0}
+            return {"items": [{"name": step, "facts": facts} for step in self.results]}
+        if "/steps/" in target:
+            return {"items": [{"facts": {"item": "", "task": name, "state": "ran"}}]}
+        return {"facts": {"result": self.results[name]}}
+
+
 class LocalFileTest(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -82,6 +98,18 @@ class LocalFileTest(unittest.TestCase):
         with self.assertRaisesRegex(RefusedError, "no steps"):
             task.download_steps(self.out, prune=True)
         self.assertTrue((self.out / "old").exists())
+
+    def test_other_step_is_stale_only_if_the_run_has_other_outputs(self):
+        node = NodeWithSteps()
+        run = Task(node, False, "t", {"state": "succeeded"})
+        run.download_steps(self.out, "a")
+        self.assertEqual(run.download_steps(self.out, "b"), [self.out / "b/stdout"])
+        run.download_steps(self.out, "b", prune=True)
+        self.assertEqual((self.out / "a/stdout").read_text(), "of a")
+
+        node.results["a"] = "newer"
+        with self.assertRaisesRegex(RefusedError, ": a/stdout;"):
+            run.download_steps(self.out, "b")
 
     def test_record_names_nothing_outside_and_is_no_output_or_input(self):
         outside = self.top / "outside"

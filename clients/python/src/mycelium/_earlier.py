@@ -45,6 +45,16 @@ class EarlierOutputs:
         if others and not self.keep_others:
             raise self._refusal(others, is_whole)
 
+    def fetched_among(self, digests: Mapping[Path, str]) -> list[Path]:
+        """Those of these files that an earlier fetch has brought."""
+        return [
+            path
+            for name, recorded in _record.read(self.root).items()
+            if (path := self.root / name) in digests
+            and path.exists()
+            and (digests[path] == recorded or self._is_as_written(name, digests[path]))
+        ]
+
     def _names(self, paths: Iterable[Path]) -> set[str]:
         return {path.relative_to(self.root).as_posix() for path in paths}
 

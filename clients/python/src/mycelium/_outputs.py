@@ -24,11 +24,16 @@ _LISTED_FILE = re.compile(r"([0-9a-f]{64}) ([0-9]{1,13}) (.+)")
 _STDOUT, _OTHER_STDOUT = "stdout", "stdout.mycelium"
 
 
+def is_gone(facts: Json) -> bool:
+    """Whether the task with these facts no longer names its outputs."""
+    return facts.get("content") == "erased" or bool(facts.get("archived"))
+
+
 class Outputs:
     """What an ended task with these facts has left."""
 
     def __init__(self, api: Api, listener: Listener, task: str, facts: Json) -> None:
-        if facts.get("content") == "erased" or facts.get("archived"):
+        if is_gone(facts):
             raise RefusedError(
                 f"task {task} is erased or archived; run its work again under a new id",
                 "gone",
@@ -64,16 +69,18 @@ class Outputs:
         check_names([file.name for file in self._files])
         return [folder.path(file) for file in self._files]
 
-    def save(self, folder: Folder, arrived: Iterable[str] = ()) -> list[Path]:
-        """Downloads the files that the folder lacks, unless they have arrived in base64.
+    def files(self, folder: Folder) -> list[File]:
+        """The files that belong into the folder. That of an item gets the result too."""
+        if folder.item is None or not self._result:
+            return list(self._files)
+        is_taken = any(file.name.partition("/")[0] == _STDOUT for file in self._files)
+        return [*self._files, File.of(_OTHER_STDOUT if is_taken else _STDOUT, self._result)]
 
-        The folder of an item gets the result too.
-        """
-        files = list(self._files)
+    def save(self, folder: Folder, arrived: Iterable[str] = ()) -> list[Path]:
+        """Downloads the files that the folder lacks, unless they have arrived in base64."""
+        files = self.files(folder)
         known = _by_digest(arrived)
-        if folder.item is not None and self._result:
-            is_taken = any(file.name.partition("/")[0] == _STDOUT for file in files)
-            files.append(File.of(_OTHER_STDOUT if is_taken else _STDOUT, self._result))
+        if len(files) > len(self._files):
             known[files[-1].digest] = self._result
         lacking = folder.lacking(files)
         done, total = 0, sum(file.size for file in lacking)

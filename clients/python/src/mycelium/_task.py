@@ -13,7 +13,7 @@ from ._errors import FailedError, RefusedError, WaitTimeoutError
 from ._folder import Folder
 from ._inputs import StrPath, local_path
 from ._logs import follow_log, log_end, read_log
-from ._outputs import Outputs
+from ._outputs import Outputs, is_gone
 from ._progress import Listener, Meter
 from ._steps import StepItem, step_items, step_names
 from ._text import printable
@@ -163,17 +163,16 @@ class Task:
                 )
             meter = Meter(self._listener, "download")
             total = sum(step["ran"] + step["reused"] for step in chosen.values())
-            succeeded = (item for item in self.items(chosen) if item.state in ("ran", "reused"))
             paths: list[Path] = []
-            for done, item in enumerate(succeeded, 1):
-                name = f"{item.step}/{item.name}" if item.name else item.step
-                facts = self._api.get(route("tasks", item.task))["facts"]
-                outputs = Outputs(self._api, self._listener, item.task, facts)
+            for done, (name, task) in enumerate(self._succeeded(chosen), 1):
+                facts = self._api.get(route("tasks", task))["facts"]
+                outputs = Outputs(self._api, self._listener, task, facts)
                 paths += outputs.save(Folder(folder, overwrite, name))
                 meter.report(done, total, name, is_last=done == total)
             if lacking := [name for name, step in chosen.items() if step["state"] != "succeeded"]:
                 LOG.warning("task %s: these steps are incomplete: %s", self.id, ", ".join(lacking))
-            earlier.settle(paths, is_whole=self._success is not None)
+            kept = earlier.fetched_among(self._of_other_steps(chosen, folder))
+            earlier.settle([*paths, *kept], is_whole=self._success is not None)
             return paths
 
     def warnings(self) -> list[str]:
@@ -193,6 +192,26 @@ class Task:
     def _steps(self, deadline: Deadline | None) -> dict[str, Json]:
         steps = self._api.get(route("tasks", self.id, "steps"), deadline)["items"]
         return {step["name"]: step["facts"] for step in steps}
+
+    def _succeeded(self, steps: Iterable[str]) -> Iterator[tuple[str, str]]:
+        """The folder and the task of each item of these steps that has succeeded."""
+        for step in steps:
+            for item in step_items(self._api, self.id, step, None):
+                if item.state in ("ran", "reused"):
+                    yield f"{step}/{item.name}" if item.name else step, item.task
+
+    def _of_other_steps(self, chosen: dict[str, Json], folder: Path) -> dict[Path, str]:
+        """The digests of the outputs of the other steps, for the items that the folder has."""
+        others = [step for step in self.steps() if step not in chosen and (folder / step).is_dir()]
+        digests: dict[Path, str] = {}
+        for name, task in self._succeeded(others):
+            if (folder / name).is_dir():
+                facts = self._api.get(route("tasks", task))["facts"]
+                if not is_gone(facts):
+                    into = Folder(folder, False, name)
+                    files = Outputs(self._api, self._listener, task, facts).files(into)
+                    digests |= {into.path(file): file.digest for file in files}
+        return digests
 
     def _chosen(self, steps: str | Iterable[str]) -> dict[str, Json]:
         names, known = step_names(steps), self.steps()

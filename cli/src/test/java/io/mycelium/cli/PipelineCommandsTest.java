@@ -198,8 +198,10 @@ final class PipelineCommandsTest {
     addRun("r");
     addSteps();
     assertThat(run("task output r --step align --output-dir TEMP/out").code()).isZero();
+    answers.put("/v1/tasks/a1", resource("a1", Map.of("state", "succeeded", "result", "newer")));
     assertThat(run("task output r --step index --output-dir TEMP/out").said())
-        .contains("align/a/stdout", "task output r --step index --output-dir", "--prune");
+        .contains("align/a/stdout", "task output r --step index --output-dir", "--prune")
+        .doesNotContain("align/x/c");
 
     ScriptedNode.Ran refused = run("pipelines run TEMP/p.yaml --id r --output-dir TEMP/out");
     assertThat(refused.code()).isOne();
@@ -208,6 +210,18 @@ final class PipelineCommandsTest {
     assertThat(run("pipelines run TEMP/p.yaml --id r --output-dir TEMP/out --prune").code())
         .isZero();
     assertThat(temp.resolve("out")).isEmptyDirectory();
+  }
+
+  @Test
+  void otherStep_ofTheSameRun_isNeitherRefusedNorPruned() {
+    addRun("r");
+    addSteps();
+    for (String options : List.of("align", "index", "index --prune", "align --prune")) {
+      ScriptedNode.Ran fetched = run("task output r --output-dir TEMP/out --step " + options);
+      assertThat(fetched.code()).as(fetched.said()).isZero();
+      assertThat(temp.resolve("out/align/x/c/stdout")).hasContent("of c1");
+    }
+    assertThat(temp.resolve("out/index/stdout")).hasContent("of i");
   }
 
   @Test
@@ -271,6 +285,24 @@ final class PipelineCommandsTest {
     outcome = SUCCEEDED;
     var _ = run(add);
     assertThat(asked).anyMatch(path -> path.startsWith("/v1/schedules"));
+  }
+
+  @Test
+  void schedule_ofAPipelineWithAnEmptyFolder_isRefused_untilARemedyIsFollowed() throws IOException {
+    Path inbox = Files.createDirectories(temp.resolve("data/inbox"));
+    Files.writeString(temp.resolve("data/reference"), "");
+    String add =
+        "schedule add s --cron @daily --component pipelines --operation run --input-file TEMP/p.yaml --file TEMP/data";
+
+    assertThat(run(add).said()).contains("empty folders: data/inbox; remove them, or put a file");
+    assertThat(asked).noneMatch(path -> path.matches("/v1/(file|schedules).*"));
+
+    Files.writeString(inbox.resolve("a"), "");
+    assertThat(run(add).said()).doesNotContain("empty folders");
+    Files.delete(inbox.resolve("a"));
+    Files.delete(inbox);
+    assertThat(run(add).said()).doesNotContain("empty folders");
+    assertThat(asked).anyMatch(path -> path.startsWith("/v1/file"));
   }
 
   @Test

@@ -112,6 +112,20 @@ record EarlierOutputs(OutputFolder folder, String command, FleetOptions fleet) {
     err.println(TerminalText.line(sentence(folder, others)));
   }
 
+  /** Those of these files, given as digests by path, that an earlier fetch has brought. */
+  Set<String> fetchedAmong(Map<String, String> files) {
+    return recorded(folder).entrySet().stream()
+        .filter(
+            each -> {
+              String digest = files.get(each.getKey());
+              return digest != null
+                  && (digest.equals(each.getValue()) || isAsWritten(each.getKey(), digest));
+            })
+        .map(Map.Entry::getKey)
+        .filter(path -> Files.exists(folder.root().resolve(path)))
+        .collect(Collectors.toSet());
+  }
+
   private static Map<String, String> recorded(OutputFolder folder) {
     FetchRecord record = folder.record();
     return record == null ? Map.of() : record.read();

@@ -1,5 +1,6 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.FleetClient;
@@ -7,7 +8,10 @@ import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.runtime.exec.StdoutFile;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -34,9 +38,29 @@ record ItemFiles(List<String> names, boolean wasThere) {
     int fetched = into.fetch(outputs, arrived, transfers, status);
     List<String> names = new ArrayList<>(outputs.stream().map(NamedFile::name).toList());
     if (result.length > 0) {
-      names.add(names.contains(StdoutFile.NAME) ? StdoutFile.OTHER_NAME : StdoutFile.NAME);
+      names.add(resultName(names));
       fetched += into.write(names.getLast(), result);
     }
     return new ItemFiles(names, fetched == 0 && !names.isEmpty());
+  }
+
+  /** The digests of the files that {@link #fetch} would bring, by name; none if they are gone. */
+  static Map<String, String> digests(FleetClient client, Task task) {
+    Map<String, String> digests = new HashMap<>();
+    if (EarlierWork.whyGone(task).isEmpty()) {
+      client
+          .files()
+          .of(task.id())
+          .expand(task.outputs())
+          .forEach(file -> digests.put(file.name(), file.digest()));
+      if (task.result().length > 0) {
+        digests.put(resultName(digests.keySet()), Digest.of(task.result()).hex());
+      }
+    }
+    return digests;
+  }
+
+  private static String resultName(Collection<String> outputs) {
+    return outputs.contains(StdoutFile.NAME) ? StdoutFile.OTHER_NAME : StdoutFile.NAME;
   }
 }

@@ -10,9 +10,12 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.StepsApi.StepFacts;
 import io.mycelium.fleet.routes.StepsApi.StepItemFacts;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,13 +83,43 @@ public final class StepOutputs {
     return files;
   }
 
+  /** The digests by path of the outputs of the run's other steps, for the items in the folder. */
+  Map<String, String> ofOtherSteps(TaskId run, List<StepFacts> chosen) {
+    StepItems items = new StepItems(client, run);
+    Map<String, String> digests = new HashMap<>();
+    for (StepFacts step : items.steps(List.of())) {
+      if (!chosen.contains(step) && isInFolder(step.step())) {
+        items
+            .of(step, "")
+            .filter(item -> hasSucceeded(item) && isInFolder(pathOf(step, item)))
+            .forEach(
+                item ->
+                    ItemFiles.digests(client, client.await(new TaskId(item.task()), Duration.ZERO))
+                        .forEach((name, is) -> digests.put(pathOf(step, item) + "/" + name, is)));
+      }
+    }
+    return digests;
+  }
+
+  private boolean isInFolder(String path) {
+    return Files.isDirectory(folder.root().resolve(path));
+  }
+
+  private static boolean hasSucceeded(StepItemFacts item) {
+    return item.state().equals("ran") || item.state().equals("reused");
+  }
+
+  private static String pathOf(StepFacts step, StepItemFacts item) {
+    return item.item().isEmpty() ? step.step() : step.step() + "/" + item.item();
+  }
+
   /** Returns the number of fetched items. */
   private int fetchStep(StepItems items, StepFacts step, Consumer<String> status) {
     AtomicInteger begun = new AtomicInteger();
     List<Boolean> outcomes =
         items
             .of(step, "")
-            .filter(item -> item.state().equals("ran") || item.state().equals("reused"))
+            .filter(StepOutputs::hasSucceeded)
             .gather(
                 Gatherers.mapConcurrent(
                     ITEMS_AT_ONCE,
@@ -106,7 +139,7 @@ public final class StepOutputs {
 
   /** An item that can't be fetched does not keep the others back. */
   private boolean fetchItem(StepFacts step, StepItemFacts item, Consumer<String> status) {
-    String path = item.item().isEmpty() ? step.step() : step.step() + "/" + item.item();
+    String path = pathOf(step, item);
     try {
       Task task = client.await(new TaskId(item.task()), Duration.ZERO);
       OutputFolder ofStep = folder.below(step.step());

@@ -18,7 +18,9 @@ import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -168,8 +170,12 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     StepOutputs.Fetched fetched =
         Unfinished.fetch(into, ofSteps(run), fleet)
             .during(err(), () -> outputs.fetch(run.id(), chosen));
-    new EarlierOutputs(into, ofSteps(run), fleet)
-        .settle(outputs.files(), run.hasSucceeded() && fetched.refused() == 0, err());
+    EarlierOutputs earlier = new EarlierOutputs(into, ofSteps(run), fleet);
+    Set<String> ofRun = new HashSet<>(outputs.files());
+    if (folder != null && !allSteps) {
+      ofRun.addAll(earlier.fetchedAmong(outputs.ofOtherSteps(run.id(), chosen)));
+    }
+    earlier.settle(ofRun, run.hasSucceeded() && fetched.refused() == 0, err());
     done(run.json(), fetched.sentence());
     if (!run.hasSucceeded()) {
       throw new RefusedException(
