@@ -3,6 +3,7 @@ package io.mycelium.actors.step;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.actors.task.body.KilledProcesses;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
@@ -10,7 +11,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
-import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.exec.KilledMarker;
 import java.time.Duration;
 import java.util.NavigableMap;
@@ -56,24 +56,37 @@ public final class ReuseDecisions {
   }
 
   /**
-   * Why a result is reused only on request, if its program has had a hidden input.
+   * Why a result is reused only on request, if its program has had a hidden input or may have one
+   * now.
    *
    * @param submission the cause of the asker's tasks; a retried run keeps its own results
+   * @param hasState whether any task of the component has had files in its state folder
    */
-  public static Optional<String> hiddenInput(StoredTask task, Cause submission) {
-    HiddenInput hiddenInput = task.hiddenInput();
-    if (hiddenInput == null
+  public static Optional<String> hiddenInput(StoredTask task, Cause submission, boolean hasState) {
+    if (!task.hasSucceeded()
         || TaskOrigin.Step.starter(submission)
             .equals(TaskOrigin.Step.starter(task.first().cause()))) {
       return Optional.empty();
     }
-    String cause =
-        switch (hiddenInput) {
-          case MACHINE -> "ran without the sandbox";
-          case STATE -> "had files in its state folder";
-        };
-    return Optional.of(
-        "not reused, since the earlier task %s; 'reuse: true' allows it".formatted(cause));
+    return Optional.ofNullable(task.hiddenInput())
+        .map(
+            hiddenInput ->
+                switch (hiddenInput) {
+                  case MACHINE -> "the earlier task ran without the sandbox";
+                  case STATE -> "the earlier task had files in its state folder";
+                })
+        .or(
+            () ->
+                Optional.of("its component has had files in its state folder")
+                    .filter(_ -> hasState))
+        .map("not reused, since %s; 'reuse: true' allows it"::formatted);
+  }
+
+  /** Whether an open task may succeed with killed processes, for which this work would fail. */
+  public static boolean isLaxer(StoredTask task, Work work, Cause submission) {
+    return task.state() instanceof TaskState.Open open
+        && KilledProcesses.arePassed(open.order().body().work().options(), open.order().cause())
+        && !KilledProcesses.arePassed(work.options(), submission);
   }
 
   /** Whether a task has yet to start, and may wait for other reasons than this work would. */

@@ -4,9 +4,11 @@ import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.keyvalue.StateFolderMark;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.HiddenInput;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -77,6 +79,15 @@ final class RunnerClient {
   /** The runner has reported on the current attempt. */
   void reported() {
     unconfirmed = 0;
+  }
+
+  /** Marks the task's component if the report says that its state folder has had content. */
+  void markState(RunnerReport report, TaskState state) {
+    if (report instanceof RunnerReport.Succeeded success
+        && success.hiddenInput() == HiddenInput.STATE
+        && state instanceof TaskState.Known known) {
+      StateFolderMark.set(known.order().body().loads().getFirst().component(), ports.entities());
+    }
   }
 
   /** Tells the runner the attempt's current other leases. */

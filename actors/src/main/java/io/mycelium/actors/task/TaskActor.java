@@ -316,6 +316,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (!report.task().equals(task)) {
       return Decision.none();
     }
+    runner.markState(report, state);
     if (earlier.stopped(report) && state instanceof TaskState.Placed placed) {
       leases.acquire(placed, memory, origin);
     }

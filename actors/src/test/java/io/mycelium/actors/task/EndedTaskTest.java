@@ -10,6 +10,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.api.NodeId;
 import io.mycelium.runtime.HiddenInput;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -150,6 +152,19 @@ class EndedTaskTest {
     assertThat(task.runCommand(new TaskCommand.FromRunner(success)).events())
         .map(event -> TaskCauses.hiddenInputIn(event.cause()))
         .containsExactly(Optional.of(hiddenInput));
+  }
+
+  @Test
+  void success_withState_marksItsComponent_andRepeatsAMarkThatIsLost() {
+    run(new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[0], null, null, HiddenInput.STATE));
+
+    assertThat(instances.receivers(KeyValueCommand.Put.class))
+        .containsExactly("core:state-folders");
+    instances.sent().forEach(sent -> sent.answer().completeExceptionally(new TimeoutException()));
+
+    assertThat(instances.messages(KeyValueCommand.Put.class))
+        .map(put -> put.key() + " " + put.expectedVersion())
+        .containsExactly("text-search 0", "text-search 0");
   }
 
   @Test

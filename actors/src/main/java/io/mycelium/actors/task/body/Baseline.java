@@ -46,7 +46,7 @@ public record Baseline(
   /** The reason for a failure of work whose baseline can't be kept, with the remedy. */
   public static String lost(String why) {
     return why
-        + "; a job or a run keeps the releases and settings of its start, also if one of its tasks is retried; to take the current ones, retry all of it with 'job retry JOB' or 'task retry RUN', or start it again";
+        + "; a job or a run keeps the releases and settings of its start, so to take the current ones, start it again, or retry it as a whole with 'job retry JOB' or 'task retry RUN'";
   }
 
   /** The release of the task's own component, and then the dependencies. */

@@ -25,6 +25,11 @@ public final class KilledProcesses {
         && outputs.stream().anyMatch(file -> file.name().equals(KilledMarker.NAME));
   }
 
+  /** Whether a task with these options and this cause succeeds in spite of killed processes. */
+  public static boolean arePassed(Scheduling options, Cause submission) {
+    return options.allowKilled() != null || hasOwnRule(submission);
+  }
+
   /** The report, or a failure in place of a success that must not count. */
   public static RunnerReport judged(RunnerReport report, Scheduling options, Cause submission) {
     AttemptFiles files = report.files();

@@ -46,6 +46,7 @@ public final class TaskSearch {
   private final EntityClient asking;
   private final StoredTasks stored;
   private final UnfinishedReruns reruns;
+  private final FilledStateFolders filled;
   private final ComponentRegistry registry;
   private final Function<StoredTask, Optional<String>> whyGone;
   private volatile @Nullable RanReleases releases;
@@ -71,6 +72,7 @@ public final class TaskSearch {
     this.asking = new EntityClient(entities, journal);
     this.stored = new StoredTasks(journal);
     this.reruns = new UnfinishedReruns(journal);
+    this.filled = new FilledStateFolders(journal);
     this.registry = registry;
     this.whyGone = whyGone;
   }
@@ -130,7 +132,7 @@ public final class TaskSearch {
    * one that no rerun has replaced.
    */
   Found find(Asker asker, Digest key, Work work) {
-    return choose(asker, new Wanted(key, work), tasksOf(List.of(key)).getFirst(), whyGone);
+    return choose(asker, new Wanted(key, work), tasksOf(asker, List.of(key)).getFirst(), whyGone);
   }
 
   /**
@@ -141,7 +143,8 @@ public final class TaskSearch {
    */
   List<Found> findAll(
       Asker asker, List<Wanted> wanted, int room, Predicate<List<StoredTask>> areKept) {
-    List<List<Optional<StoredTask>>> tasks = tasksOf(wanted.stream().map(Wanted::key).toList());
+    List<List<Optional<StoredTask>>> tasks =
+        tasksOf(asker, wanted.stream().map(Wanted::key).toList());
     List<Found> hoped =
         first(
             IntStream.range(0, wanted.size())
@@ -207,6 +210,8 @@ public final class TaskSearch {
         objection = "the earlier result is replaced";
       } else if (!own && ReuseDecisions.waitsOtherwise(task, wanted.work())) {
         objection = "the earlier task waits for another kind of node";
+      } else if (!own && ReuseDecisions.isLaxer(task, wanted.work(), asker.cause())) {
+        objection = "the earlier task may succeed although processes are killed";
       } else {
         objection = objection(asker, task, own, whyGone);
         if (objection.isEmpty()) {
@@ -222,7 +227,7 @@ public final class TaskSearch {
   }
 
   /** The tasks of each key by their number; empty for an archived one. */
-  private List<List<Optional<StoredTask>>> tasksOf(List<Digest> keys) {
+  private List<List<Optional<StoredTask>>> tasksOf(Asker asker, List<Digest> keys) {
     Map<Digest, List<Optional<StoredTask>>> tasks = new HashMap<>();
     keys.forEach(key -> tasks.put(key, new ArrayList<>()));
     List<Digest> open = keys.stream().distinct().toList();
@@ -238,6 +243,9 @@ public final class TaskSearch {
     }
     if (tasks.values().stream().anyMatch(known -> !known.isEmpty())) {
       reruns.refresh();
+      if (!asker.takesHiddenInputs()) {
+        filled.refresh();
+      }
     }
     return keys.stream().map(tasks::get).toList();
   }
@@ -278,7 +286,8 @@ public final class TaskSearch {
     }
     return asker.takesHiddenInputs()
         ? Optional.empty()
-        : ReuseDecisions.hiddenInput(task, asker.cause());
+        : ReuseDecisions.hiddenInput(
+            task, asker.cause(), filled.contains(asker.recipe().component()));
   }
 
   @SuppressWarnings("ReferenceEquality") // Each state of the log is one object.

@@ -173,6 +173,63 @@ final class TaskSearchTest {
   }
 
   @Test
+  void result_fromBeforeAStateFolderWasFilled_isTakenOnlyByItsRun_orOnRequest(
+      @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      ComponentRegistry registry = published(bundles);
+      Recipe recipe = recipeIn(registry);
+      TaskSearch search = searchIn(h2, registry);
+      Function<SharedTasks.Asker, SharedTasks.Found> found =
+          asker -> search.find(asker, KEY, BODY.work());
+      Consumer<String> fill =
+          component ->
+              log.write(
+                  "KeyValue|core:state-folders",
+                  KeyValueActor.EVENTS,
+                  List.of(new KeyValueEvent.Put(component, new byte[0], 1)));
+      SharedTasks.Asker run = asker(JOB.who(), recipe, "run 1", false);
+      SharedTasks.Asker later = asker(JOB.who(), recipe, "later 1", false);
+      TaskId first = succeed(log, start(log, 1, run));
+
+      fill.accept("another");
+      assertThat(found.apply(later).task()).isEqualTo(first);
+
+      fill.accept("count");
+      assertThat(found.apply(later).launch().reason()).contains("state folder", "reuse: true");
+      assertThat(
+              List.of(
+                  run,
+                  asker(JOB.who(), recipe, "run retried", false),
+                  new SharedTasks.Asker(JOB.who(), "job.a 1", recipe, run.settings(), false)))
+          .map(asker -> found.apply(asker).task())
+          .containsOnly(first);
+    }
+  }
+
+  @Test
+  void openStep_whichMaySucceedWithKilledProcesses_isJoinedOnlyByARun(
+      @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      ComponentRegistry registry = published(bundles);
+      Recipe recipe = recipeIn(registry);
+      Function<String, TaskId> taken =
+          trace ->
+              searchIn(h2, registry)
+                  .find(asker(JOB.who(), recipe, trace, false), KEY, BODY.work())
+                  .task();
+      List<String> others = List.of("task-1", "job.a 1");
+      TaskId step = start(log, 1, asker(JOB.who(), recipe, "run 1", false));
+
+      assertThat(taken.apply("later 1")).isEqualTo(step);
+      assertThat(others).map(taken).containsOnly(TaskOrigin.Step.idOf(KEY, 2));
+      var _ = succeed(log, step);
+      assertThat(others).map(taken).containsOnly(step);
+    }
+  }
+
+  @Test
   void unfinishedRerun_outdatesEarlierResults_alsoAfterASealingAndALaterRerunOfOtherItems(
       @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
     try (H2Log h2 = new H2Log(journal)) {
