@@ -257,7 +257,7 @@ final class PipelineReportsEndToEnd {
     done("secret set late token --file WORK/late-secret");
     done("config set labels.stage late");
 
-    assertThat(done("pipelines follow " + run)).contains("the secrets or settings of late changed");
+    assertThat(done("pipelines follow " + run)).contains("a secret of late changed");
   }
 
   private static void write(String name, String text) throws IOException {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 public final class TextFiles {
   private TextFiles() {}
 
+  /** The files of a folder by their paths, without the record of a fetch. */
   public static Map<String, String> tree(Path folder) throws IOException {
     Map<String, String> contents = new TreeMap<>();
     try (Stream<Path> files = Files.walk(folder)) {
@@ -19,6 +20,7 @@ public final class TextFiles {
         contents.put(folder.relativize(file).toString(), Files.readString(file));
       }
     }
+    contents.remove(".mycelium-fetched");
     return contents;
   }
 
