@@ -142,7 +142,7 @@ final class TaskDecisions {
    */
   static Optional<TaskEvent> withdrawn(TaskState.Waiting waiting, FleetView.ReleaseView view) {
     NetworkTask body = waiting.order().body();
-    return Stream.ofNullable(body.baseline())
+    return Optional.ofNullable(body.baseline()).stream()
         .flatMap(baseline -> baseline.releases(body.loads().getFirst().component()).stream())
         .flatMap(
             need ->

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing to do is a success, and nothing matched is not. */
 final class EmptyStepsTest {
-  private static final String NIGHTLY =
-      """
+  private static String nightly(String source) {
+    return """
       steps:
         scan: {run: c/scan}
         work: {run: c/work, %s, with: {n: 1}}
@@ -21,7 +21,9 @@ final class EmptyStepsTest {
         merge: {run: c/merge, files: [group, work/*/n], with: {all: 1}}
         report: {run: c/report, files: merge/all}
       outputs: [report, merge/all]
-      """;
+      """
+        .formatted(source);
+  }
 
   @ParameterizedTest
   @ValueSource(
@@ -40,7 +42,7 @@ final class EmptyStepsTest {
       FakeSteps fleet = Runs.fleet(printed);
       fleet.printedBytes = printed;
 
-      Runner runner = Runs.run(NIGHTLY.formatted(source), Map.of("strict", true), fleet);
+      Runner runner = Runs.run(nightly(source), Map.of("strict", true), fleet);
 
       assertThat(fleet.tasks).hasSize(1);
       assertThat(fleet.states.values()).hasSize(6).containsOnly("succeeded");
@@ -96,9 +98,10 @@ final class EmptyStepsTest {
   void glob_thatMissesWhatTheItemsHavePrinted_isRefused(String source) {
     FakeSteps fleet = Runs.fleet(1, "a", "b");
     fleet.printedBytes = 5;
-    String text = "steps: {count: {run: c/count, each: input}, sum: {run: c/sum, %s}}";
+    String text =
+        "steps: {count: {run: c/count, each: input}, sum: {run: c/sum, %s}}".formatted(source);
 
-    assertThatThrownBy(() -> Runs.run(text.formatted(source), fleet))
+    assertThatThrownBy(() -> Runs.run(text, fleet))
         .hasMessageContaining("matches none of the files of count, which are a/stdout, b/stdout");
   }
 

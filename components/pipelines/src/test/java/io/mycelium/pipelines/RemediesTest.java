@@ -178,15 +178,14 @@ final class RemediesTest {
 
   @Test
   void itemsOrFiles_thatLieDeeper() {
-    String text = "steps: {s: {run: c/s, each: input/**, with: {n: 1}}, m: {run: c/m, files: %s}}";
     for (String source : List.of("s/<*>/n", "input/<*>")) {
+      String text =
+          "steps: {s: {run: c/s, each: input/**, with: {n: 1}}, m: {run: c/m, files: %s}}"
+              .formatted(source);
       FakeSteps fleet = Runs.fleet(1, "a", "old/b");
       var _ =
           Runs.run(
-              followed(
-                  text.formatted(source),
-                  " use '(.*?)' for any depth",
-                  () -> Runs.fleet(1, "a", "old/b")),
+              followed(text, " use '(.*?)' for any depth", () -> Runs.fleet(1, "a", "old/b")),
               fleet);
 
       assertThat(Runs.tasks(fleet, "m")).contains("a", "old/b");
