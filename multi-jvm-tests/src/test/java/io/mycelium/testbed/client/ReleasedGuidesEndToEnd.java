@@ -10,7 +10,6 @@ import io.mycelium.testbed.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,17 +17,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Today's program runs the guides of the last release. A guide may need a change only where the
- * changelog has an upgrade step.
- */
+/** Today's program runs the guides of the last release, unchanged. */
 @Tag("upgrade")
 final class ReleasedGuidesEndToEnd {
-  /** A passage of a guide, its replacement, and words of the upgrade step that asks for it. */
-  private record Difference(String guide, String before, String after, String step) {}
-
-  private static final List<Difference> DIFFERENCES = List.of();
-
   @RegisterExtension
   static final FleetExtension FLEET =
       FleetExtension.of(
@@ -59,13 +50,13 @@ final class ReleasedGuidesEndToEnd {
 
   @ParameterizedTest
   @ValueSource(strings = {"config", "pipeline-loop", "samples"})
-  void guideOfTheRelease_afterTheUpgradeSteps_doesWhatItSays(String guide) throws Exception {
+  void guideOfTheRelease_doesWhatItSays(String guide) throws Exception {
     follow(guide);
   }
 
-  /** Each of these continues the one before. */
+  /** The Python guide continues that of pipelines. */
   @Test
-  void guidesOfJobsPipelinesAndPython_afterTheUpgradeSteps_doWhatTheySay() throws Exception {
+  void guidesOfJobsAndPipelinesAndPython_doWhatTheySay() throws Exception {
     follow("jobs");
     follow("pipelines");
     Path python = Files.createDirectory(fleet.work().resolve("python"));
@@ -75,21 +66,7 @@ final class ReleasedGuidesEndToEnd {
 
   private void follow(String guide) throws IOException, InterruptedException {
     Path page = fleet.work().resolve("docs/operating/" + guide + ".md");
-    for (Difference difference : DIFFERENCES) {
-      if (difference.guide().equals(guide)) {
-        String text = Files.readString(page);
-        assertThat(text).contains(difference.before());
-        assertThat(upgradeSteps()).contains(difference.step());
-        Files.writeString(page, text.replace(difference.before(), difference.after()));
-      }
-    }
     Path folder = Files.createDirectories(fleet.work().resolve(guide));
     Guide.run(page, new Shell(folder, fleet.work().resolve("programs"), folder));
-  }
-
-  private String upgradeSteps() throws IOException {
-    String changelog = Files.readString(fleet.projectHome().resolve("CHANGELOG.md"));
-    int start = changelog.indexOf("### Before you upgrade");
-    return changelog.substring(start, changelog.indexOf("\n### ", start));
   }
 }
