@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-cd "$MYCELIUM_STATE"
+cd "$MYCELIUM_STATE" || exit
 
 # After 'mycelium restore', the backup's copy takes the place of the data.
 if [ -d mycelium-restored/db ]; then
