@@ -86,7 +86,8 @@ final class Supervision {
                 slot.files(),
                 (Long) Files.getAttribute(slot.files(), "unix:ino"),
                 slot.images().stream().map(ImageTree::path).toList(),
-                Sandbox.JAVA_HOME));
+                Sandbox.JAVA_HOME,
+                SupervisedFolder.javaInode(Sandbox.JAVA_HOME)));
     SupervisedFolder created = new SupervisedFolder(attempt.folders().root(), record);
     created.create(watcherVariables(maxStdoutBytes));
     use(created);

@@ -48,6 +48,7 @@ public record AttemptRecord(
    * @param filesInode tells that folder from a later one with the same name
    * @param images the trees of its images
    * @param java the Java runtime that its sandbox shows
+   * @param javaInode that of the runtime's launcher; 0 if it is not known
    */
   public record Resources(
       long memoryBytes,
@@ -56,7 +57,8 @@ public record AttemptRecord(
       Path files,
       long filesInode,
       List<Path> images,
-      Path java) {}
+      Path java,
+      long javaInode) {}
 
   /** The stored form, which is valid only at this place. */
   byte[] encode(String place) {
@@ -83,6 +85,7 @@ public record AttemptRecord(
     json.put("filesInode", resources.filesInode());
     json.put("images", resources.images().stream().map(Path::toString).toList());
     json.put("java", resources.java().toString());
+    json.put("javaInode", resources.javaInode());
     return Json.bytes(json);
   }
 
@@ -123,6 +126,7 @@ public record AttemptRecord(
             Path.of(text.apply("files")),
             Long.parseLong(text.apply("filesInode")),
             images.stream().map(each -> Path.of(String.valueOf(each))).toList(),
-            Path.of(text.apply("java"))));
+            Path.of(text.apply("java")),
+            json.containsKey("javaInode") ? Long.parseLong(text.apply("javaInode")) : 0));
   }
 }

@@ -191,11 +191,15 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
 
   /** Whether the sandbox's Java runtime was deleted or replaced since the program's start. */
   public boolean hasLostJava() throws IOException {
-    Path java = record.resources().java().resolve("bin/java");
-    return !Files.exists(java)
-        || ((FileTime) Files.getAttribute(java, "unix:ctime"))
-                .compareTo(Files.getLastModifiedTime(path.resolve(SCRIPT)))
-            > 0;
+    long before = record.resources().javaInode();
+    long now = javaInode(record.resources().java());
+    return now == 0 || (before != 0 && now != before);
+  }
+
+  /** The inode of a Java runtime's launcher, which a new hard link keeps; 0 if there is none. */
+  public static long javaInode(Path runtime) throws IOException {
+    Path java = runtime.resolve("bin/java");
+    return Files.exists(java) ? (Long) Files.getAttribute(java, "unix:ino") : 0;
   }
 
   /** When the program was started. */

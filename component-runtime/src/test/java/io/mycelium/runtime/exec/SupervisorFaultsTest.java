@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Faults that meet a supervised program before, during or after its pause. */
 @Tag("long-work")
@@ -75,6 +77,30 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
 
     assertThat(adopt(found).text()).contains("Java runtime");
     assertThat(node.lost).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"linked, false", "linked for 0.4.0, false", "replaced, true"})
+  void failureAfterAnUpgrade_isALostAttempt_onlyIfJavaIsAnotherFile(String change, boolean lost)
+      throws IOException {
+    Path runtime = root.resolve("visible/runtime");
+    Path java = Files.createFile(Files.createDirectories(runtime.resolve("bin")).resolve("java"));
+    SupervisedFolder found = orphan(UNTIL_STOP + "exit 3", Duration.ZERO, LONG);
+    editRecord(found, Sandbox.JAVA_HOME.toString(), runtime.toString());
+    editRecord(
+        found,
+        "\"javaInode\":" + Files.getAttribute(Sandbox.JAVA_HOME.resolve("bin/java"), "unix:ino"),
+        (change.endsWith("0.4.0") ? "\"unknown\":" : "\"javaInode\":")
+            + Files.getAttribute(java, "unix:ino"));
+    Files.createLink(runtime.resolve("next"), java);
+    if (change.equals("replaced")) {
+      Files.delete(java);
+      Files.createFile(java);
+    }
+    stop();
+
+    assertThat(adopt(found).text()).contains(lost ? "Java runtime" : "status 3");
+    assertThat(node.lost).isEqualTo(lost);
   }
 
   @Test

@@ -61,7 +61,7 @@ final class KeptAttemptsTest {
                 true,
                 new Supervisor(gone, gone, gone, gone),
                 new AttemptRecord.Marks(root + ";", "", ""),
-                new AttemptRecord.Resources(1, 0, 0, root.resolve("files"), 1, List.of(), root)))
+                new AttemptRecord.Resources(1, 0, 0, root.resolve("files"), 1, List.of(), root, 0)))
         .create(Map.of());
     Files.writeString(folder.resolve("state"), "ended 0 500 " + Uptime.now() + "\n");
     Files.writeString(folder.resolve("exit"), "0\n");

@@ -50,7 +50,7 @@ final class NodeExitTest {
             true,
             new Supervisor(gone, gone, gone, gone),
             new AttemptRecord.Marks(folder + ";", "", ""),
-            new AttemptRecord.Resources(1, 0, 0, folder, 1, List.of(), folder));
+            new AttemptRecord.Resources(1, 0, 0, folder, 1, List.of(), folder, 0));
     new SupervisedFolder(folder, record).create(Map.of());
     return Files.writeString(
         Files.createDirectory(folder.resolve("secrets")).resolve("key"), "s3cret");
