@@ -244,7 +244,7 @@ final class PipelinesEndToEnd {
     write("counts", "600\n601\n0\n");
     done("run lists many --each-line WORK/counts --as n --batch 2 --job counts --detach");
     assertThat(done("run lists list --after-job counts")).contains("1202 files");
-    write("naps", "0\nnever\n");
+    write("naps", "0\n0.1\n");
     done("run lists nap --each-line WORK/naps --job printed --detach");
     assertThat(done("run lists list --after-job printed")).as("two results").contains("2 files");
     done("run lists test --each-line WORK/naps --job broken --detach");
