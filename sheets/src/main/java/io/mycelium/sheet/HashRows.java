@@ -1,6 +1,6 @@
 package io.mycelium.sheet;
 
-/** What a row that begins with {@code #} is. Only its author knows, so there is no default. */
+/** The meaning of a row that begins with {@code #}. Only its author knows, so it has no default. */
 public enum HashRows {
   /** It is a comment. */
   SKIP,

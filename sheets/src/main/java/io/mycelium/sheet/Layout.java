@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user has said about a sheet. Columns may be spelled in any way that {@link
+ * The user's description of a sheet. Columns may be spelled in any way that {@link
  * Sheet#columnName} accepts.
  *
  * @param nameColumns their cells, joined by slashes, name a row

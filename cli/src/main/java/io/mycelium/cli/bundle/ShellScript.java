@@ -25,7 +25,7 @@ final class ShellScript {
       Set.of("if", "then", "elif", "else", "while", "until", "do", "{", "!");
 
   /**
-   * What a script holds.
+   * The pipes and includes of a script.
    *
    * @param pipeLines the line of each pipe, counted from 1
    * @param included the argument of each {@code .} command, without its quotes

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 record EarlierOutputs(OutputFolder folder, String command, FleetOptions fleet) {
   private static final int MAX_NAMED = 10;
 
-  /** What a fetch does about such files, and the flag that says so. */
+  /** A fetch's handling of such files, and the flag that chooses it. */
   enum Rule {
     REFUSE(""),
     PRUNE(" --prune"),
@@ -112,7 +112,7 @@ record EarlierOutputs(OutputFolder folder, String command, FleetOptions fleet) {
     err.println(TerminalText.line(sentence(folder, others)));
   }
 
-  /** Those of these files, given as digests by path, that an earlier fetch has brought. */
+  /** The paths that an earlier fetch has written with these digests. */
   Set<String> fetchedAmong(Map<String, String> files) {
     return recorded(folder).entrySet().stream()
         .filter(

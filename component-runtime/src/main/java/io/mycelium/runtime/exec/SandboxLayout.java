@@ -88,7 +88,7 @@ final class SandboxLayout {
     return Files.isRegularFile(path) && Files.isReadable(path);
   }
 
-  /** Those of the paths that exist, in their order, each with its real path. */
+  /** The paths that exist, in their order, each with its real path. */
   private static Map<Path, Path> realPaths(Iterable<Path> paths) throws IOException {
     Map<Path, Path> found = new LinkedHashMap<>();
     for (Path each : paths) {
