@@ -1,7 +1,6 @@
 package io.mycelium.runtime;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt that runs or has ended. */
@@ -37,11 +36,6 @@ public interface RunningTask {
   /** Cancels the attempt only if it still waits for memory; true if it will never start. */
   default boolean giveBack() {
     return false;
-  }
-
-  /** The hidden input of its program, if it has one; known once the attempt has succeeded. */
-  default Optional<HiddenInput> hiddenInput() {
-    return Optional.empty();
   }
 
   /** Whether it has ended, and no process can write its output files any more. */

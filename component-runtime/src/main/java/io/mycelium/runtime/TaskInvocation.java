@@ -53,6 +53,9 @@ public record TaskInvocation(
     /** The resources that the attempt's program has used; its outcome follows. */
     default void used(AttemptUsage usage) {}
 
+    /** The attempt's program has had this hidden input. The last call counts for its result. */
+    default void had(HiddenInput hiddenInput) {}
+
     /** The node's disk has no room for what the attempt writes; its failure follows. */
     default void outOfRoom() {}
 

@@ -29,6 +29,11 @@ public sealed interface RunnerReport extends WireMessage {
     return null;
   }
 
+  /** Whether the attempt's state folder has had content. */
+  default boolean usedState() {
+    return false;
+  }
+
   /**
    * The attempt's progress.
    *
@@ -49,7 +54,8 @@ public sealed interface RunnerReport extends WireMessage {
       boolean queued,
       @Nullable Health health,
       long awaitedBytes,
-      @Added @Nullable String token)
+      @Added @Nullable String token,
+      @Added boolean usedState)
       implements RunnerReport {
 
     /** Supplies the status that a node of an earlier build omits, and drops a malformed token. */
@@ -67,7 +73,7 @@ public sealed interface RunnerReport extends WireMessage {
         String status,
         boolean queued,
         @Nullable Health health) {
-      this(task, attempt, fraction, message, status, queued, health, 0, null);
+      this(task, attempt, fraction, message, status, queued, health, 0, null, false);
     }
 
     /** Progress without a health check. */
@@ -112,6 +118,11 @@ public sealed interface RunnerReport extends WireMessage {
     /** A success without files. */
     public Succeeded(TaskId task, long attempt, byte[] result) {
       this(task, attempt, result, null);
+    }
+
+    @Override
+    public boolean usedState() {
+      return hiddenInput == HiddenInput.STATE;
     }
   }
 

@@ -8,7 +8,6 @@ import io.mycelium.actors.keyvalue.StateFolderMark;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
-import io.mycelium.runtime.HiddenInput;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -21,6 +20,8 @@ final class RunnerClient {
 
   /** The attempt that this entity has started and has had no report of; 0 for none. */
   private long unconfirmed;
+
+  private boolean hasMarkedState;
 
   /**
    * Creates the client of one task.
@@ -83,9 +84,8 @@ final class RunnerClient {
 
   /** Marks the task's component if the report says that its state folder has had content. */
   void markState(RunnerReport report, TaskState state) {
-    if (report instanceof RunnerReport.Succeeded success
-        && success.hiddenInput() == HiddenInput.STATE
-        && state instanceof TaskState.Known known) {
+    if (report.usedState() && !hasMarkedState && state instanceof TaskState.Known known) {
+      hasMarkedState = true;
       StateFolderMark.set(known.order().body().loads().getFirst().component(), ports.entities());
     }
   }

@@ -63,7 +63,7 @@ final class ActivityTimesTest {
     start(1, 1);
     var _ =
         memory.progress(
-            new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 64, null), 0);
+            new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 64, null, false), 0);
     view.capabilities().putOffer(NODE, older.leavingForTasks(63));
 
     for (NodeOffer other : List.of(older, older.leavingForTasks(64))) {
@@ -161,7 +161,7 @@ final class ActivityTimesTest {
     start(1, 1);
     var _ =
         memory.progress(
-            new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 1, null), 0);
+            new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 1, null, false), 0);
     expect(9, Kind.QUEUED, 1);
   }
 

@@ -88,7 +88,7 @@ final class AdoptionTest {
     task.clear();
     task.<TaskReply>runCommand(to -> new TaskCommand.Submit(body, CAUSE, to));
     grant(1);
-    report(new RunnerReport.Progress(TASK, 1, 0, "", "", false, null, 0, TOKEN));
+    report(new RunnerReport.Progress(TASK, 1, 0, "", "", false, null, 0, TOKEN, false));
     fleet.set(Tasks.fleet(List.of(Tasks.facts(Tasks.node(2))), SEARCH));
     seconds.addAndGet(forSeconds);
   }
@@ -385,7 +385,7 @@ final class AdoptionTest {
     for (long next = 1; next <= attempt; next++) {
       Lease lease = new Lease(TASK, next, OWN, SEARCH, Tasks.ONE, next, next, 7);
       task.runCommand(new TaskCommand.FromInstance(new LeaseReply.Granted(lease, runner.getRef())));
-      report(new RunnerReport.Progress(TASK, next, 0, "", "", false, null, 0, TOKEN));
+      report(new RunnerReport.Progress(TASK, next, 0, "", "", false, null, 0, TOKEN, false));
       memberStart = seconds.addAndGet(60);
       task.runCommand(new TaskCommand.NodeEnded(next, next, "lost", false));
       fleet.set(Tasks.fleet(List.of(Tasks.facts(OWN, next + 1)), SEARCH));

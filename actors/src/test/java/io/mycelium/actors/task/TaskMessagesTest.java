@@ -142,7 +142,7 @@ class TaskMessagesTest {
         ACTORS.system(),
         RunnerReport.class,
         List.of(
-            new RunnerReport.Progress(TASK, 1, 0.5, "half", "", false, null, 0, "a1"),
+            new RunnerReport.Progress(TASK, 1, 0.5, "half", "", false, null, 0, "a1", true),
             new RunnerReport.LogLines(TASK, 1, List.of("line")),
             new RunnerReport.Succeeded(
                 TASK, 1, new byte[] {1}, Tasks.FILES, Tasks.USAGE, HiddenInput.STATE),

@@ -63,7 +63,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile boolean waited;
   private volatile boolean started;
   private volatile int exitStatus = -1;
-  private volatile BooleanSupplier stateStaysEmpty = () -> false;
+  private volatile BooleanSupplier stateStaysEmpty = () -> true;
+  private boolean hasUsedState;
   private boolean hasSecrets;
 
   ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
@@ -113,6 +114,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
       slot.claim().release();
       if (!invocation.isCheck() && !resumes) {
         slot.queue().release(slot.memoryBytes());
+      }
+      watchState();
+      // Only a program in a sandbox is ever adopted.
+      if (slot.sandbox() == null && !resumes) {
+        invocation.listener().had(HiddenInput.MACHINE);
       }
       TaskOutcome end = killAtNanos == null ? result : new TaskOutcome.Cancelled();
       supervised().ifPresent(folder -> folder.store(end));
@@ -350,6 +356,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       output.check();
       if (isMeasured) {
         measured.check(running.get(), meter);
+        watchState();
       }
     }
   }
@@ -448,13 +455,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
         && stateStaysEmpty.getAsBoolean();
   }
 
-  @Override
-  public Optional<HiddenInput> hiddenInput() {
-    // Only a program in a sandbox is ever adopted.
-    if (slot.sandbox() == null && !resumes) {
-      return Optional.of(HiddenInput.MACHINE);
+  private void watchState() {
+    if (!hasUsedState && !stateStaysEmpty.getAsBoolean()) {
+      hasUsedState = true;
+      invocation.listener().had(HiddenInput.STATE);
     }
-    return stateStaysEmpty.getAsBoolean() ? Optional.empty() : Optional.of(HiddenInput.STATE);
   }
 
   @Override

@@ -74,8 +74,8 @@ final class AdoptionTest extends SupervisedPrograms {
     ProgramFixture.Attempt adopted = adopt(found);
 
     assertThat(adopted.text()).isEmpty();
-    assertThat(adopted.running().hiddenInput().orElse(null))
-        .isEqualTo(hadContent ? HiddenInput.STATE : null);
+    assertThat(adopted.hiddenInputs())
+        .isEqualTo(hadContent ? List.of(HiddenInput.STATE) : List.of());
   }
 
   @Test

@@ -2,9 +2,11 @@ package io.mycelium.runtime.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.LoadedSlot;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What holds for a program with and without the sandbox. */
 abstract class ProgramContract {
@@ -43,7 +47,7 @@ abstract class ProgramContract {
     for (String script : List.of(":", "touch a", "cat a", "rm a", ":")) {
       ProgramFixture.Attempt attempt = node.run("cd $MYCELIUM_STATE; " + script);
       assertThat(attempt.text()).isEmpty();
-      found.add(attempt.running().hiddenInput());
+      found.add(attempt.hiddenInputs().reversed().stream().findFirst());
     }
 
     Optional<HiddenInput> state = Optional.of(HiddenInput.STATE);
@@ -52,6 +56,18 @@ abstract class ProgramContract {
             mode() == ProgramSettings.Mode.OFF
                 ? Collections.nCopies(found.size(), Optional.of(HiddenInput.MACHINE))
                 : List.of(Optional.empty(), state, state, state, Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"exit 1", "sleep 600"})
+  void stateFolder_ofAProgramThatFailsOrKeepsRunning_isReported(String end) throws IOException {
+    ProgramFixture.Attempt attempt = node.run("touch $MYCELIUM_STATE/a; " + end);
+
+    await()
+        .atMost(ProgramFixture.SOON)
+        .until(() -> attempt.hiddenInputs().contains(HiddenInput.STATE));
+    attempt.running().cancel();
+    assertThat(attempt.outcome()).isNotInstanceOf(TaskOutcome.Succeeded.class);
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.AttemptUsage;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
@@ -97,7 +98,11 @@ final class ProgramFixture implements AutoCloseable {
 
   /** An attempt with what it has reported. */
   record Attempt(
-      RunningTask running, AttemptFolders folders, List<String> log, List<String> progress) {
+      RunningTask running,
+      AttemptFolders folders,
+      List<String> log,
+      List<String> progress,
+      List<HiddenInput> hiddenInputs) {
     TaskOutcome outcome() {
       return running.outcome().copy().orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
     }
@@ -319,8 +324,14 @@ final class ProgramFixture implements AutoCloseable {
         Optional.ofNullable(terms)
             .map(given -> new Supervised(given, logged != null, 0, log, this));
     List<String> progress = new CopyOnWriteArrayList<>();
+    List<HiddenInput> hiddenInputs = new CopyOnWriteArrayList<>();
     TaskInvocation.Listener listener =
         new TaskInvocation.Listener() {
+          @Override
+          public void had(HiddenInput hiddenInput) {
+            hiddenInputs.add(hiddenInput);
+          }
+
           @Override
           public void progress(double fraction, String message) {
             progress.add(message);
@@ -376,7 +387,8 @@ final class ProgramFixture implements AutoCloseable {
                 null)),
         folders,
         log,
-        progress);
+        progress,
+        hiddenInputs);
   }
 
   NodeId node() {

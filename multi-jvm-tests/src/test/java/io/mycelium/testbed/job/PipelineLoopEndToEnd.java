@@ -140,6 +140,22 @@ final class PipelineLoopEndToEnd {
   }
 
   @Test
+  void result_isOutdated_byStateThatAFailedTaskHasLeft() throws IOException {
+    program(
+        "notes",
+        "cd \"$MYCELIUM_STATE\"; [ -z \"$MYCELIUM_INPUT_ADD\" ] || { touch new; exit 1; }; ls");
+    Files.writeString(work.resolve("notes.yaml"), "steps: {a: {run: notes/main}}");
+    String run = "pipelines run WORK/notes.yaml --output-dir WORK/noted --overwrite";
+    verbs.done(words(run + " --publish WORK/notes"));
+    assertThat(verbs.done(words(run))).contains("a: 1 reused");
+
+    verbs.refused(words("run notes main add=yes"));
+
+    assertThat(verbs.done(words(run))).contains("a: 1 ran", "state folder");
+    assertThat(work.resolve("noted/stdout")).hasContent("new");
+  }
+
+  @Test
   void schedule_ofAWrongPipeline_isRefused() throws IOException {
     Files.writeString(work.resolve("wrong.yaml"), "steps: {a: {run: absent/main}}");
 

@@ -24,6 +24,8 @@ final class AttemptRelay implements SlotTasks.Listener {
 
     record Declared(String token) implements Say {}
 
+    record UsedState() implements Say {}
+
     record End(RunnerReport report) implements Say {}
   }
 
@@ -54,6 +56,9 @@ final class AttemptRelay implements SlotTasks.Listener {
   @Override
   public void had(HiddenInput input) {
     hiddenInput = input;
+    if (input == HiddenInput.STATE) {
+      say(new Say.UsedState());
+    }
   }
 
   @Override

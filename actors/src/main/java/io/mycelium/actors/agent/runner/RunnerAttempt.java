@@ -34,6 +34,7 @@ final class RunnerAttempt {
   private @Nullable Health health;
   private @Nullable String token;
   private boolean tokenSent;
+  private boolean usedState;
   private Duration stopping = Duration.ZERO;
   private Duration ended = Duration.ZERO;
   private @Nullable RunnerReport outcome;
@@ -129,6 +130,11 @@ final class RunnerAttempt {
     return token != null && !tokenSent;
   }
 
+  void usedState() {
+    usedState = true;
+    progressChanged = true;
+  }
+
   void status(String json) {
     status = json;
     progressChanged = true;
@@ -184,6 +190,7 @@ final class RunnerAttempt {
         queued || bytes > 0,
         health,
         bytes,
-        token);
+        token,
+        usedState);
   }
 }

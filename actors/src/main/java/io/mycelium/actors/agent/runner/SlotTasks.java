@@ -174,7 +174,7 @@ public interface SlotTasks {
     /** See {@link TaskInvocation.Listener#used}. */
     default void used(AttemptUsage usage) {}
 
-    /** The attempt's program has had this hidden input; its success follows. */
+    /** See {@link TaskInvocation.Listener#had}. */
     default void had(HiddenInput hiddenInput) {}
 
     /** The node lacks disk space for the attempt; its failure follows. */

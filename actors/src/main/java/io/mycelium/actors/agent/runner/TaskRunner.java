@@ -350,6 +350,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       case Say.Status(String json) -> attempt.status(json);
       case Say.Checked(Health health) -> attempt.health(health);
       case Say.Declared(String token) -> attempt.declared(token);
+      case Say.UsedState() -> attempt.usedState();
       case Say.Line(String text) -> attempt.logged(text);
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed

@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.slot;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptUsage;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import java.util.Optional;
@@ -27,6 +28,11 @@ record InvocationRelay(SlotTasks.Listener listener) implements TaskInvocation.Li
   @Override
   public void used(AttemptUsage usage) {
     listener.used(usage);
+  }
+
+  @Override
+  public void had(HiddenInput hiddenInput) {
+    listener.had(hiddenInput);
   }
 
   @Override

@@ -401,10 +401,7 @@ public final class RuntimeSlots implements Slots {
 
     private void end(TaskOutcome outcome, RunningTask attempt, SlotTasks.Listener listener) {
       switch (outcome) {
-        case TaskOutcome.Succeeded(byte[] result) -> {
-          attempt.hiddenInput().ifPresent(listener::had);
-          listener.succeeded(result);
-        }
+        case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
         case TaskOutcome.Failed(String reason) -> {
           listener.failing(attempt.failureCode());
           listener.failed(explained.apply(reason));
