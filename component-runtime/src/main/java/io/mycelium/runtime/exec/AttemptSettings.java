@@ -38,7 +38,7 @@ final class AttemptSettings implements AutoCloseable {
     }
   }
 
-  /** Those that the attempt's job or run has fixed, or else the component's current ones. */
+  /** The settings that the attempt's job or run has fixed, or else the component's current ones. */
   static Map<String, String> values(NodeFacilities facilities, TaskInvocation attempt) {
     Map<String, String> fixed = attempt.settings();
     if (fixed != null) {

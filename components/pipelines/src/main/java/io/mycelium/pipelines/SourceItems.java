@@ -114,7 +114,7 @@ final class SourceItems {
     }
   }
 
-  /** What the only task of a step has printed belongs to none of the folders that it wrote. */
+  /** The standard output of a step's only task belongs to none of the folders that it wrote. */
   private boolean isLog(Source.Batch batch, Entry file) {
     return batch.item().isEmpty() && !source.step().equals(Source.INPUT) && batch.isImplied(file);
   }

@@ -4,7 +4,7 @@ package io.mycelium.pipelines;
 enum Strictness {
   /** None does, since the file says {@code strict: false}. */
   NONE,
-  /** Those do which mean that results may be missing or wrong. This is the default. */
+  /** A warning fails the run if results may be missing or wrong. This is the default. */
   UNSAFE,
   /** All do. */
   ALL

@@ -36,7 +36,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.junit.jupiter.api.Test;
 
-/** What the node keeps of a run beyond its attempts. */
+/** The facts that the node keeps of a run beyond its attempts. */
 final class RunsTest {
   private static final NetworkTask BODY =
       TaskBodies.of(TaskTemplate.of("count", "main").submission("books"));
