@@ -251,6 +251,10 @@ final class Runner {
     if (next.isEmpty()) {
       return false;
     }
+    // A later attempt must build on the same results, even if another run has replaced them.
+    if (!dryRun && steps.values().stream().anyMatch(other -> other.hasUnrecordedReuseFor(step))) {
+      record(false);
+    }
     List<Steps.Status> statuses =
         fleet.ask(
             (port, run) ->

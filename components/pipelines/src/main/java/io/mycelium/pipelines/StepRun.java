@@ -269,6 +269,12 @@ final class StepRun {
     unrecorded.add(new Steps.ItemState(item, task, state));
   }
 
+  /** Whether another step may get a reused result that the record lacks. */
+  boolean hasUnrecordedReuseFor(StepRun other) {
+    return other.step.needs().contains(step.name())
+        && unrecorded.stream().anyMatch(item -> item.state().equals("reused"));
+  }
+
   /** The progress since the last call, in parts that fit into a call of the port. */
   List<Steps.Progress> news(boolean isOver) {
     String state =

@@ -39,6 +39,12 @@ final class FakeSteps implements Steps, TaskContext {
   /** The steps that were started without items. */
   final List<String> announced = new ArrayList<>();
 
+  /** The steps whose reuse of a task the record has. */
+  final Set<String> recordedReuse = new TreeSet<>();
+
+  /** The content of {@link #recordedReuse} at the first submission of each step. */
+  final Map<String, Set<String>> reuseBefore = new HashMap<>();
+
   List<Entry> inputs = List.of();
   int mostOpen;
   int starts;
@@ -167,6 +173,7 @@ final class FakeSteps implements Steps, TaskContext {
               "",
               outputs));
       open.add(id);
+      reuseBefore.putIfAbsent(step.name(), Set.copyOf(recordedReuse));
       submitted.add(new Item(step.name() + ":" + item.name(), files, item.arguments()));
     }
     if (open.contains(id)) {
@@ -203,6 +210,9 @@ final class FakeSteps implements Steps, TaskContext {
   @Override
   public void record(TaskId run, long attempt, List<Progress> steps) {
     steps.forEach(step -> states.put(step.step(), step.state()));
+    steps.stream()
+        .filter(step -> step.changed().stream().anyMatch(item -> item.state().equals("reused")))
+        .forEach(step -> recordedReuse.add(step.step()));
   }
 
   @Override

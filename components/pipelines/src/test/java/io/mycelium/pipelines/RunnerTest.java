@@ -9,6 +9,7 @@ import io.mycelium.api.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,6 +62,19 @@ final class RunnerTest {
       assertThat(fleet.tasks.keySet()).isEqualTo(first.tasks.keySet()).hasSize(19);
       assertThat(fleet.states.values()).containsOnly("succeeded");
     }
+  }
+
+  @Test
+  void reusedResult_isRecorded_beforeAnyTaskGetsIt() {
+    FakeSteps fleet = fleet(1, 1);
+    String first = "steps:\n  a: {run: c/a, files: input, with: {out: 1}}\n";
+    var _ = run(first, fleet, false);
+    fleet.tasks.replaceAll(
+        (id, end) -> new Steps.Status(end.state(), id, false, "", end.outputs()));
+
+    var _ = run(first + "  b: {run: c/b, files: a}\n", fleet, false);
+
+    assertThat(fleet.reuseBefore).containsEntry("b", Set.of("a"));
   }
 
   @Test
