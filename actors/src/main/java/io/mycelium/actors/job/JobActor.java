@@ -97,8 +97,11 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
               replyTo);
       case JobCommand.Cancel(var by, var replyTo) ->
           answer(state, JobDecisions.cancel(state, by), replyTo);
-      case JobCommand.Retry(var by, var replyTo, var baseline) ->
-          answer(state, JobDecisions.retry(state, new JobEvent.Retried(by, baseline)), replyTo);
+      case JobCommand.Retry(var by, var replyTo, var baseline, var recipe) ->
+          answer(
+              state,
+              JobDecisions.retry(state, new JobEvent.Retried(by, baseline, recipe)),
+              replyTo);
       case JobCommand.Describe(var replyTo) -> {
         watched = true;
         yield Decision.reply(replyTo::tell, described(state));

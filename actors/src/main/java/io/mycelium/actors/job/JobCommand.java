@@ -2,6 +2,7 @@ package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.Baseline;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -15,12 +16,16 @@ public sealed interface JobCommand extends WireMessage {
   /** Cancels the open items, and starts no others. */
   record Cancel(Submitter by, ActorRef<JobReply> replyTo) implements JobCommand {}
 
-  /** Runs the items of an ended job that have not succeeded, with this baseline if any. */
-  record Retry(Submitter by, ActorRef<JobReply> replyTo, @Added @Nullable Baseline baseline)
+  /** Runs the items of an ended job that have not succeeded, as in {@link JobEvent.Retried}. */
+  record Retry(
+      Submitter by,
+      ActorRef<JobReply> replyTo,
+      @Added @Nullable Baseline baseline,
+      @Added @Nullable Recipe recipe)
       implements JobCommand {
     /** A retry that keeps the baseline. */
     public Retry(Submitter by, ActorRef<JobReply> replyTo) {
-      this(by, replyTo, null);
+      this(by, replyTo, null, null);
     }
   }
 

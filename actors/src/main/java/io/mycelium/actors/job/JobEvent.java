@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.body.Baseline;
 import java.time.Instant;
 import java.util.List;
@@ -56,17 +57,30 @@ public sealed interface JobEvent {
   @EventType(name = "job.ended", openness = Openness.CLOSED)
   record Ended() implements JobEvent {}
 
-  /** The items that have not succeeded run again, with another baseline unless that is null. */
+  /**
+   * The items that have not succeeded run again.
+   *
+   * @param baseline the new one of a job without reuse; null to keep it
+   * @param recipe the new one of a job with reuse; null to keep it
+   */
   @EventType(name = "job.retried", version = 2, baseVersion = 1, openness = Openness.OPENED)
-  record Retried(Submitter by, @Added @Nullable Baseline baseline) implements JobEvent, Extensible {
+  record Retried(Submitter by, @Added @Nullable Baseline baseline, @Added @Nullable Recipe recipe)
+      implements JobEvent, Extensible {
     /** A retry that keeps the baseline. */
     public Retried(Submitter by) {
-      this(by, null);
+      this(by, null, null);
+    }
+
+    /** The plan from this retry on. */
+    public JobPlan appliedTo(JobPlan plan) {
+      return recipe != null
+          ? plan.withRecipe(recipe)
+          : baseline != null ? plan.with(plan.template().withBaseline(baseline)) : plan;
     }
 
     @Override
     public boolean usesAddedFields() {
-      return baseline != null;
+      return baseline != null || recipe != null;
     }
   }
 

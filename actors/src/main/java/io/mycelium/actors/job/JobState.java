@@ -4,7 +4,6 @@ import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Folding;
-import io.mycelium.actors.task.body.Baseline;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of {@link JobActor}.
  *
- * @param submitted null while there is no such job; has the baseline of the latest retry
+ * @param submitted null while there is no such job; has the baseline or recipe of the latest retry
  * @param retriedBy the latest retry; null before the first
  * @param cancelledBy null unless the job was cancelled since its submission or latest retry
  * @param failures the first failures since then
@@ -78,18 +77,15 @@ public record JobState(
       case JobEvent.CancelRequested(var by) ->
           new JobState(submitted, retriedBy, by, items, failures, width);
       case JobEvent.Ended() -> this;
-      case JobEvent.Retried(var by, var baseline) ->
-          new JobState(submittedWith(baseline), by, null, items.rewound(), List.of(), width)
+      case JobEvent.Retried retry ->
+          new JobState(submittedWith(retry), retry.by(), null, items.rewound(), List.of(), width)
               .filled();
     };
   }
 
-  private JobEvent.Submitted submittedWith(@Nullable Baseline baseline) {
+  private JobEvent.Submitted submittedWith(JobEvent.Retried retry) {
     JobEvent.Submitted first = Objects.requireNonNull(submitted);
-    return baseline == null
-        ? first
-        : new JobEvent.Submitted(
-            plan().with(plan().template().withBaseline(baseline)), first.by(), first.time());
+    return new JobEvent.Submitted(retry.appliedTo(first.plan()), first.by(), first.time());
   }
 
   private JobState filled() {

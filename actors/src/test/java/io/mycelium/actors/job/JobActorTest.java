@@ -219,7 +219,8 @@ final class JobActorTest {
         JobActor.EVENTS,
         new JobEvent.Retried(
             Jobs.ADA,
-            new Baseline(Version.parse("1.0.0"), false, List.of(), Map.of("c:a on all", "1"))));
+            new Baseline(Version.parse("1.0.0"), false, List.of(), Map.of("c:a on all", "1")),
+            null));
     Golden.verify(JobActor.STATES, state);
     Golden.verify(ItemPageActor.EVENTS, PAGE);
     Golden.verify(ItemPageActor.EVENTS, new ItemPage(PAGE.items(), "random"));

@@ -11,7 +11,6 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.audit.replay.GivenFiles.Giver;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.TracedTask.Awaited;
-import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
 import java.util.HashMap;
@@ -96,9 +95,8 @@ final class JobSuppliers {
   private void reach(Awaited job, JobPlan plan, int index, ItemPage.Item item) {
     JobName name = new JobName(job.name());
     if (plan.recipe() != null) {
-      Digest key = plan.keyOf(item.task(plan.template()));
       ItemSteps ended = steps.computeIfAbsent(job.name(), _ -> readSteps(job.name(), plan));
-      lineage.reach(lineage.task(ended.task(index, key).value()), 0);
+      lineage.reach(lineage.task(ended.task(index, item.task(plan.template())).value()), 0);
       return;
     }
     TracedTask batch = plan.batch() > 1 ? lineage.task(name.batch(plan, index).value()) : null;

@@ -2,6 +2,7 @@ package io.mycelium.audit.sealing;
 
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleState;
@@ -13,9 +14,11 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.StoredRow;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -83,13 +86,17 @@ final class NeededWork {
     recorded.steps().forEach(step -> step.changed().forEach(item -> addStep(item.task())));
   }
 
-  void addJob(JobName name, JobPlan plan) {
+  /** Keeps a job; {@code retries} is read only if its items are named after their work. */
+  void addJob(JobName name, JobPlan plan, Supplier<List<JobEvent.Retried>> retries) {
     if (!jobs.add(name)) {
       return;
     }
     addPlan(plan);
     if (plan.recipe() != null) {
-      stepKeys.apply(plan).forEach(key -> addStep(TaskOrigin.Step.idOf(key, 1).value()));
+      Stream.concat(Stream.of(plan), retries.get().stream().map(retry -> retry.appliedTo(plan)))
+          .distinct()
+          .flatMap(stepKeys)
+          .forEach(key -> addStep(TaskOrigin.Step.idOf(key, 1).value()));
     }
   }
 

@@ -14,6 +14,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobState;
@@ -31,6 +32,7 @@ import io.mycelium.persistence.EventRemoval.Last;
 import io.mycelium.persistence.JournalCopies;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -240,8 +242,22 @@ public final class SealedRemoval {
     for (Envelope first : journal.envelopes(id, 1, 1, 1)) {
       needed.addJob(
           new JobName(Retained.nameOf(id)),
-          JobState.EMPTY.after(JobActor.EVENTS.decode(first.payload())).plan());
+          JobState.EMPTY.after(JobActor.EVENTS.decode(first.payload())).plan(),
+          () -> retriesOf(id));
     }
+  }
+
+  private List<JobEvent.Retried> retriesOf(String job) {
+    List<JobEvent.Retried> retries = new ArrayList<>();
+    journal.forEach(
+        job,
+        2,
+        row -> {
+          if (JobActor.EVENTS.decode(row.envelope().payload()) instanceof JobEvent.Retried retry) {
+            retries.add(retry);
+          }
+        });
+    return retries;
   }
 
   /** The record of a run goes just before its task, so that no new run finds it. */

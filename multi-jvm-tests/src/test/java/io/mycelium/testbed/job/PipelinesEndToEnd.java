@@ -273,8 +273,6 @@ final class PipelinesEndToEnd {
     done("job cancel long");
     assertThat(refused("job status long --wait")).contains("cancelled");
     assertThat(facts(tasksOf("items").getLast()).path("state").asText()).isEqualTo("cancelled");
-    done("config set items:mode other");
-    assertThat(refused("job retry long")).contains("start it again under a new name");
   }
 
   @Test

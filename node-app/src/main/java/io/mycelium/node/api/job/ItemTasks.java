@@ -4,8 +4,8 @@ import io.mycelium.actors.job.ItemSteps;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.EntityNames;
 import io.mycelium.node.api.task.StoredTasks;
@@ -36,11 +36,11 @@ public final class ItemTasks {
     if (job.plan().recipe() == null || items.isErased(item)) {
       return name.task(item);
     }
-    Digest key = job.plan().keyOf(items.task(item));
+    NetworkTask body = items.task(item);
     JobState.Status status = job.statusOf(item);
     return status == JobState.Status.SUCCEEDED || status == JobState.Status.FAILED
-        ? EntityClient.reading(() -> readerOf(name, job).task(job, item, key))
-        : new StoredTasks(journal).latest(key);
+        ? EntityClient.reading(() -> readerOf(name, job).task(job, item, body))
+        : new StoredTasks(journal).latest(job.plan().keyOf(body));
   }
 
   private synchronized Reader readerOf(JobName name, JobState job) {
@@ -65,7 +65,7 @@ public final class ItemTasks {
     }
 
     @SuppressWarnings("ReferenceEquality") // A request uses one object for all its items.
-    synchronized TaskId task(JobState job, int item, Digest key) {
+    synchronized TaskId task(JobState job, int item, NetworkTask body) {
       if (job != known) {
         journal.forEach(
             entity,
@@ -76,7 +76,7 @@ public final class ItemTasks {
             });
         known = job;
       }
-      return steps.task(item, key);
+      return steps.task(item, body);
     }
   }
 }

@@ -11,7 +11,6 @@ import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskActor;
-import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
@@ -27,7 +26,7 @@ import io.mycelium.node.api.task.TaskBodies;
 import io.mycelium.node.content.PlanKeys;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -129,25 +128,23 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
   /** Runs the items that have not succeeded, with the current releases and settings. */
   public Resource retry(JobName name, Submitter by) {
     JobState job = jobs.require(name);
-    // The entity refuses any other job.
-    Baseline baseline =
-        job.isOpen() || job.status() == JobState.Status.SUCCEEDED
-            ? null
-            : admitRetry(name, job, by).template().baseline();
-    return order(name, replyTo -> new JobCommand.Retry(by, replyTo, baseline));
+    if (job.isOpen() || job.status() == JobState.Status.SUCCEEDED) {
+      // The entity refuses it, unless the request is a repetition.
+      return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
+    }
+    JobPlan now = admitRetry(name, job, by);
+    Recipe recipe = Objects.equals(now.recipe(), job.plan().recipe()) ? null : now.recipe();
+    if (recipe != null) {
+      plans.gate().require(Feature.BASELINES);
+    }
+    return order(
+        name, replyTo -> new JobCommand.Retry(by, replyTo, now.template().baseline(), recipe));
   }
 
   private JobPlan admitRetry(JobName name, JobState job, Submitter by) {
     PlainItems items = jobs.items(job.plan());
     requireContent(name, items);
     JobPlan now = recipes.applied(job.plan());
-    // The keys of all items depend on the recipe, also those of the items that have succeeded.
-    if (!keyed(now).equals(keyed(job.plan()))) {
-      throw new ApiException(
-          ApiError.CONFLICT,
-          "the release or the settings of job %s have changed; start it again under a new name, which reuses what still holds"
-              .formatted(name));
-    }
     var _ =
         admission.admit(
             name.task(0),
@@ -155,10 +152,6 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
             by,
             item -> job.statusOf(item) != JobState.Status.SUCCEEDED && !items.isErased(item));
     return now;
-  }
-
-  private static Optional<Recipe> keyed(JobPlan plan) {
-    return Optional.ofNullable(plan.recipe()).map(recipe -> recipe.with(null));
   }
 
   private Resource order(JobName name, Function<ActorRef<JobReply>, JobCommand> command) {

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.job;
 
+import io.mycelium.actors.job.ItemSteps;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
@@ -7,9 +8,11 @@ import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.setting.SecretWrites;
+import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.entity.EntityNames;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.persistence.JournalReader;
@@ -18,7 +21,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +37,7 @@ import java.util.stream.Stream;
 record MixedResults(JournalReader journal, JobComparisons comparisons) {
   /** The warnings about a job that has ended. Its tasks are read only if they could differ. */
   List<String> warnings(JobName name, JobState job, IntFunction<TaskId> taskOfItem) {
-    StoredRow end =
-        journal.last(new EntityNames(journal, JobActor.KEY).prefix() + name).orElse(null);
+    StoredRow end = journal.last(entityOf(name)).orElse(null);
     if (end == null || job.items().succeeded() < 2) {
       return List.of();
     }
@@ -46,28 +47,24 @@ record MixedResults(JournalReader journal, JobComparisons comparisons) {
       return List.of();
     }
     return comparisons.of(
-        name, end.ordering(), () -> compare(job, successfulTasks(name, job, taskOfItem)));
+        name, end.ordering(), () -> compare(name, job, successfulTasks(name, job, taskOfItem)));
   }
 
   private static long submittedMs(JobState job) {
     return Objects.requireNonNull(job.submitted()).time().toEpochMilli();
   }
 
-  /** A retry can't change a recipe. Dependencies may have secrets, so their tasks are read. */
+  /** Dependencies may have secrets, so their tasks are read. */
   private static boolean hasOneBaseline(JobState job) {
     Recipe recipe = job.plan().recipe();
     Baseline baseline = recipe == null ? job.plan().template().baseline() : recipe.baseline();
-    return baseline != null
-        && baseline.dependencies().isEmpty()
-        && (recipe != null || job.retriedBy() == null);
+    return baseline != null && baseline.dependencies().isEmpty() && job.retriedBy() == null;
   }
 
   /** An item of a batch has a task of its own only if the batch has not decided it. */
   private Stream<TaskId> successfulTasks(
       JobName name, JobState job, IntFunction<TaskId> taskOfItem) {
-    IntStream items =
-        IntStream.range(0, job.plan().items())
-            .filter(item -> job.statusOf(item) == JobState.Status.SUCCEEDED);
+    IntStream items = successfulItems(job);
     if (job.plan().batch() == 1) {
       return items.mapToObj(taskOfItem);
     }
@@ -82,15 +79,41 @@ record MixedResults(JournalReader journal, JobComparisons comparisons) {
         .distinct();
   }
 
-  private List<String> compare(JobState job, Stream<TaskId> ids) {
+  private static IntStream successfulItems(JobState job) {
+    return IntStream.range(0, job.plan().items())
+        .filter(item -> job.statusOf(item) == JobState.Status.SUCCEEDED);
+  }
+
+  /** The recipes of the results of a job that reuses work. */
+  private List<Recipe> recipes(JobName name, JobState job) {
+    ItemSteps steps = new ItemSteps(name, job.plan());
+    journal.forEach(
+        entityOf(name), 1, row -> steps.add(JobActor.EVENTS.decode(row.envelope().payload())));
+    return successfulItems(job).mapToObj(steps::recipe).distinct().toList();
+  }
+
+  private String entityOf(JobName name) {
+    return new EntityNames(journal, JobActor.KEY).prefix() + name;
+  }
+
+  private List<String> compare(JobName name, JobState job, Stream<TaskId> ids) {
     StoredTasks tasks = new StoredTasks(journal);
-    // Earlier work is reused only if its content and settings are equal, whatever its version.
     boolean reuses = job.plan().recipe() != null;
     Set<String> versions = new TreeSet<>();
-    Set<Map<String, String>> settings = new HashSet<>();
+    Set<Digest> settings = new HashSet<>();
     Set<ComponentId> components = new HashSet<>();
     LongSummaryStatistics times = new LongSummaryStatistics();
     Set<String> warnings = new LinkedHashSet<>();
+    if (reuses) {
+      // Results with equal content and settings are equal work, whatever their versions.
+      Set<Digest> contents = new HashSet<>();
+      for (Recipe recipe : recipes(name, job)) {
+        if (contents.add(recipe.content())) {
+          versions.add(releasesOf(recipe));
+        }
+        settings.add(recipe.settings());
+      }
+    }
     ids.forEach(
         id -> {
           StoredTask task = tasks.find(id).orElse(null);
@@ -98,10 +121,11 @@ record MixedResults(JournalReader journal, JobComparisons comparisons) {
             warnings.add(
                 "some tasks are archived, so their releases, settings and secrets were not compared");
           } else if (task != null && (!reuses || task.changedMs() >= submittedMs(job))) {
-            versions.add(releasesOf(task));
-            Optional.ofNullable(task.state().order().body().baseline())
-                .map(Baseline::settings)
-                .ifPresent(settings::add);
+            if (!reuses) {
+              versions.add(releasesOf(task));
+              Optional.ofNullable(task.state().order().body().baseline())
+                  .ifPresent(baseline -> settings.add(Recipe.digest(baseline.settings())));
+            }
             task.leases().forEach(lease -> components.add(lease.component()));
             times.accept(task.startedMs());
             times.accept(task.changedMs());
@@ -126,6 +150,15 @@ record MixedResults(JournalReader journal, JobComparisons comparisons) {
         .map(lease -> lease.component() + "@" + lease.version())
         .distinct()
         .sorted()
+        .collect(Collectors.joining(" with "));
+  }
+
+  private static String releasesOf(Recipe recipe) {
+    return Stream.concat(
+            Stream.of(recipe.component() + "@" + recipe.version()),
+            Stream.ofNullable(recipe.baseline())
+                .flatMap(baseline -> baseline.dependencies().stream())
+                .map(NetworkTask.Need::toString))
         .collect(Collectors.joining(" with "));
   }
 

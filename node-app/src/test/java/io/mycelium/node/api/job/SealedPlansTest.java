@@ -93,7 +93,8 @@ final class SealedPlansTest {
   }
 
   @Test
-  void openJob_keepsTheSealedStepsOfItsItems_exceptOfErasedOnes() throws IOException {
+  void openJob_keepsTheSealedStepsOfItsItemsUnderEachRecipe_exceptOfErasedOnes()
+      throws IOException {
     ItemPage plain = page("kept", "erased");
     Digest stored = store(keys.uploads().encrypted(plain));
     NetworkTask template = TaskBodies.of(TASK.submission("books"));
@@ -113,6 +114,16 @@ final class SealedPlansTest {
         plain.items().stream()
             .map(item -> TaskOrigin.Step.idOf(plan.keyOf(item.task(template)), 1).value())
             .toList();
+    Digest changed = Digest.of(new byte[1]);
+    var retry =
+        new JobEvent.Retried(
+            ADA,
+            null,
+            new Recipe(recipe.component(), recipe.version(), changed, changed, List.of(), false));
+    log.write("Job|books", JobActor.EVENTS, List.of(retry));
+    Digest key = retry.appliedTo(plan).keyOf(plain.items().getFirst().task(template));
+    String retried = TaskOrigin.Step.idOf(key, 1).value();
+    log.run(retried);
     steps.forEach(log::run);
     keys.destroyItems(List.of(plan.keys() + " 0"), 1, 2);
     log.seal(LogSealer.FILE_BYTES);
@@ -126,7 +137,8 @@ final class SealedPlansTest {
                 new StepKeys(journal, keys.records()))
             .run();
 
-    assertThat(journal.persistenceIds("Task|", "", 9)).containsExactly("Task|" + steps.getFirst());
+    assertThat(journal.persistenceIds("Task|", "", 9))
+        .containsExactlyInAnyOrder("Task|" + steps.getFirst(), "Task|" + retried);
   }
 
   private static ItemPage page(String... names) {
