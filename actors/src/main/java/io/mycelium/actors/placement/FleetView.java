@@ -11,6 +11,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.release.Traits;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -243,6 +244,11 @@ public record FleetView(
     /** Why the log or the update rules no longer allow one of a baseline's releases on a node. */
     default Optional<String> objection(NodeId node, ComponentId own, Baseline baseline) {
       return Optional.empty();
+    }
+
+    /** Whether a component's update rules, as known here, are younger than this. */
+    default boolean hasRulesWithin(ComponentId component, Duration age) {
+      return true;
     }
 
     /** The bundles of a release by platform; empty if it runs on any. */

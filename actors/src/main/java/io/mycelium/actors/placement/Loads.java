@@ -70,11 +70,14 @@ public sealed interface Loads {
       }
       releases.add(release.get());
     }
-    // The node would refuse the leases, which costs an attempt.
-    Optional<String> pin =
-        releases.stream().flatMap(each -> view.pinAgainst(node, each).stream()).findFirst();
-    return pin.isPresent()
-        ? new Not(pin.get(), true)
+    // A node would refuse a pinned release at the cost of an attempt, and run a rolled-back one.
+    Optional<String> objection =
+        releases.stream()
+            .flatMap(each -> view.pinAgainst(node, each).stream())
+            .findFirst()
+            .or(() -> view.objection(node, named.getFirst().component(), baseline));
+    return objection.isPresent()
+        ? new Not(objection.get(), true)
         : new These(releases, baseline.dependencies());
   }
 

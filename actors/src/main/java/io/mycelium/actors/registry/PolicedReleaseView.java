@@ -22,6 +22,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -213,6 +214,11 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
                         version ->
                             "%s %s can't be used: %s is %s"
                                 .formatted(component, version, component, bound)));
+  }
+
+  @Override
+  public boolean hasRulesWithin(ComponentId component, Duration age) {
+    return policies.isYoungerThan(component, age);
   }
 
   /** The versions of a component that the update rules allow on a node. */

@@ -77,6 +77,15 @@ public final class PolicyCache {
     }
   }
 
+  /** Whether the cached rules include every change that is at least this old. */
+  public boolean isYoungerThan(ComponentId component, Duration age) {
+    Entry entry = entry(component);
+    synchronized (this) {
+      return entry.rules != null
+          && ANSWER_LIMIT.plusNanos(nanos.getAsLong() - entry.heardAt).compareTo(age) < 0;
+    }
+  }
+
   /** The observations of all cached components; the same object until they change. */
   public CompatibilityMatrix matrix() {
     return matrix;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version the release that new tasks run; the key has only its content
  * @param content see {@link #contentOf}
- * @param settings a digest of the component's settings
+ * @param settings a digest of the settings of the component and its dependencies
  * @param leftOut the inputs of the component that no key covers, in words
  * @param byNode whether its bundle, folders, devices or settings differ between nodes, so that the
  *     key has a task's placement options

@@ -5,11 +5,11 @@ import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
-import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.actors.placement.BaselineRules;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -81,19 +81,15 @@ record LeaseReplies(
       case NODE_ENDED -> nodeEnded(current, text);
       case DRAINED -> carry(current, TaskDecisions.refusedByDrain(current, text));
       case OTHER ->
-          refusal.retryable() && !isRuledOut(current)
+          refusal.retryable() && objection(current).isEmpty()
               ? Decision.none()
               : carry(current, TaskDecisions.lost(current, current.attempt(), text));
     };
   }
 
   /** Other tasks wait for the end of a pin; one with a baseline goes to another node, or fails. */
-  private boolean isRuledOut(TaskState.Attempting current) {
-    NetworkTask body = current.order().body();
-    Baseline baseline = body.baseline();
-    ComponentId own = body.loads().getFirst().component();
-    return baseline != null
-        && queue.view().releases().objection(current.node(), own, baseline).isPresent();
+  private Optional<String> objection(TaskState.Attempting current) {
+    return BaselineRules.objection(current.order().body(), current.node(), queue.view().releases());
   }
 
   private Decision<TaskEvent, TaskState> nodeEnded(TaskState.Attempting current, String reason) {
@@ -117,6 +113,10 @@ record LeaseReplies(
       return grantedAgain(running, granted);
     }
     memory.granted(granted);
+    Optional<String> objection = objection(current);
+    if (objection.isPresent()) {
+      return carry(current, TaskDecisions.lost(current, current.attempt(), objection.get()));
+    }
     List<NetworkTask.Need> needs = current.needs();
     List<Lease> all = memory.leases(needs);
     if (all.size() < needs.size()) {

@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.placement.BaselineRules;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.actors.placement.Placement;
@@ -121,6 +122,14 @@ final class QueueClient {
     return queue
         .promised()
         .promise(task, wanted, nowNanos, others -> RoomMoves.target(running, wanted, others, view));
+  }
+
+  /** Whether the node is to give back an attempt that has yet to start. */
+  boolean wantsBack(TaskState.Running running, AttemptProgress memory, long nowNanos) {
+    return (memory.isQueued()
+            && BaselineRules.objection(running.order().body(), running.node(), view().releases())
+                .isPresent())
+        || roomElsewhere(running, memory, nowNanos).isPresent();
   }
 
   /** The tasks that this one waits behind for processors, in words. */

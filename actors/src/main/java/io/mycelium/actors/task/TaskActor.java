@@ -401,7 +401,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       return carry(running, expired);
     }
     leases.renew(running, running.leases());
-    runner.watch(running, memory, queue.roomElsewhere(running, memory, now).isPresent());
+    runner.watch(running, memory, queue.wantsBack(running, memory, now));
     List<TaskEvent> selected =
         memory.lost().isEmpty() ? List.of() : Rebinding.selected(running, view);
     return selected.isEmpty() ? replies().askForMore(running) : carry(running, selected);

@@ -6,6 +6,7 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.placement.BaselineRules;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.body.Baseline;
@@ -136,19 +137,10 @@ final class TaskDecisions {
         : List.of();
   }
 
-  /**
-   * Fails a waiting task if a release of its baseline is withdrawn, since no other can take its
-   * place. A release that this node has yet to hear of is not withdrawn.
-   */
-  static Optional<TaskEvent> withdrawn(TaskState.Waiting waiting, FleetView.ReleaseView view) {
-    NetworkTask body = waiting.order().body();
-    return Optional.ofNullable(body.baseline()).stream()
-        .flatMap(baseline -> baseline.releases(body.loads().getFirst().component()).stream())
-        .flatMap(
-            need ->
-                view.whyNone(need.component(), need.range()).stream()
-                    .map(why -> Baseline.lost(need.component() + " " + why)))
-        .findFirst()
+  /** Fails a waiting task if a release of its baseline may no longer run. */
+  static Optional<TaskEvent> withdrawn(
+      TaskState.Waiting waiting, Duration waited, FleetView.ReleaseView view) {
+    return BaselineRules.failure(waiting.order().body(), waited, view)
         .map(why -> failed(waiting.attempt(), FailureCode.LOAD_FAILED, why));
   }
 

@@ -66,7 +66,8 @@ final class WaitingSteps {
       recovered = false;
       return List.of(TaskDecisions.placed(waiting.attempt() + 1, here));
     }
-    Optional<TaskEvent> failure = TaskDecisions.withdrawn(waiting, view.releases());
+    Duration waited = Duration.ofMillis(ports.clock().millis() - sinceMs);
+    Optional<TaskEvent> failure = TaskDecisions.withdrawn(waiting, waited, view.releases());
     if (failure.isPresent()) {
       return List.of(failure.get());
     }

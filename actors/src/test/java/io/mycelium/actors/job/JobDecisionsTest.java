@@ -219,10 +219,6 @@ final class JobDecisionsTest {
 
   private static JobPlan inBatches(JobPlan plan, @Nullable Integer batch) {
     return plan.with(
-        plan.template()
-            .with(
-                plan.template()
-                    .work()
-                    .with(new Scheduling(0, 0, null, List.of(), 0, List.of(), batch))));
+        plan.template().with(plan.template().work().with(Scheduling.NONE.withBatch(batch))));
   }
 }

@@ -6,6 +6,7 @@ import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +32,16 @@ class PolicyCacheTest {
     assertThat(called).hasValue(1);
     assertThat(cache.awaits(HELLO, called::incrementAndGet)).isFalse();
     assertThat(cache.rules(HELLO)).isEqualTo(new PolicyCache.Heard(PINNED, true));
+  }
+
+  @Test
+  void answer_isNoYoungerThanItsQuestionMayBe() {
+    assertThat(cache.isYoungerThan(HELLO, Duration.ofDays(1))).isFalse();
+    Owners.answer(entities, HELLO, PINNED);
+    nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+
+    assertThat(cache.isYoungerThan(HELLO, Duration.ofSeconds(3))).isFalse();
+    assertThat(cache.isYoungerThan(HELLO, Duration.ofSeconds(5))).isTrue();
   }
 
   @Test

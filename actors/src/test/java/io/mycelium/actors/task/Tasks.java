@@ -12,6 +12,7 @@ import io.mycelium.actors.placement.FleetView.Capacity;
 import io.mycelium.actors.placement.FleetView.NodeFacts;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.placement.FleetView.ReleaseView;
+import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.actors.task.body.Work;
@@ -38,6 +39,7 @@ public final class Tasks {
   public static final TaskId TASK = new TaskId("t-1");
   public static final ComponentId SEARCH = new ComponentId("text-search");
   public static final ComponentId WITHDRAWN = new ComponentId("withdrawn");
+  static final ComponentId ROLLED_BACK = new ComponentId("rolled-back");
   public static final ComponentId UNREAD = new ComponentId("unread");
   public static final ComponentId KEEPER = new ComponentId("keeps-data");
   public static final Version ONE = Version.parse("1.0.0");
@@ -147,6 +149,17 @@ public final class Tasks {
           }
 
           @Override
+          public Optional<String> objection(NodeId node, ComponentId own, Baseline baseline) {
+            return Optional.of("rolled-back 1.0.0 can't be used")
+                .filter(_ -> own.equals(ROLLED_BACK));
+          }
+
+          @Override
+          public boolean hasRulesWithin(ComponentId component, Duration age) {
+            return age.toSeconds() > 5;
+          }
+
+          @Override
           public ReleaseFacts takenOn(NodeId node, ReleaseFacts newest, VersionRange range) {
             return newest;
           }
@@ -209,6 +222,8 @@ public final class Tasks {
                     null,
                     null,
                     null,
-                    items.apply("lost-after").map(Duration::parse).findFirst().orElse(null))));
+                    items.apply("lost-after").map(Duration::parse).findFirst().orElse(null),
+                    null,
+                    null)));
   }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -71,8 +72,8 @@ public final class SettingLog {
     return List.copyOf(recent);
   }
 
-  /** The settings of a component from each time on, in milliseconds; the first has none. */
-  public NavigableMap<Long, Map<SettingId, String>> timeline(String component) {
+  /** The settings of some components from each time on, in milliseconds; the first has none. */
+  public NavigableMap<Long, Map<SettingId, String>> timeline(Set<String> components) {
     NavigableMap<Long, Map<SettingId, String>> timeline =
         new TreeMap<>(Map.of(Long.MIN_VALUE, Map.of()));
     journal.forEach(
@@ -80,7 +81,7 @@ public final class SettingLog {
         1,
         row -> {
           if (EVENTS.decode(row.envelope().payload()) instanceof KeyValueEvent.Put put
-              && SettingChange.of(put).id().component().equals(component)) {
+              && components.contains(SettingChange.of(put).id().component())) {
             Map<SettingId, String> next = new HashMap<>(timeline.lastEntry().getValue());
             SettingChange.of(put).applyTo(next);
             timeline.put(Math.max(timeline.lastKey(), row.envelope().time().wallMs()), next);

@@ -192,7 +192,7 @@ final class SealedRemovalTest {
   }
 
   private static Scheduling after(String task, String job) {
-    return new Scheduling(0, 0, null, List.of(new TaskId(task)), 0, List.of(), null, job, null);
+    return new Scheduling(0, 0, null, List.of(new TaskId(task)), 0, List.of()).withAfterJob(job);
   }
 
   private static NetworkTask body(Scheduling options) {

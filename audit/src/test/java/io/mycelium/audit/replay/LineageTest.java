@@ -152,7 +152,7 @@ final class LineageTest {
 
   @Test
   void all_afterJobWithABatch_takesEachItemFromWhereItSucceeded() {
-    Scheduling batched = new Scheduling(0, 0, null, List.of(), 0, List.of(), 2);
+    Scheduling batched = Scheduling.NONE.withBatch(2);
     var _ = log.job("j", batched, null, ITEMS);
     log.submit(
         "job.j.1-2",
@@ -236,13 +236,7 @@ final class LineageTest {
   /** The task sum, which gets the results of job j as a list. */
   private void merge() {
     List<TaskFile> results = log.listed(List.of(file("a/stdout", "5"), file("b/stdout", "6")));
-    log.submit(
-        "sum",
-        ADA,
-        body(
-            "sum",
-            List.of(),
-            new Scheduling(0, 0, null, List.of(), 0, List.of(), null, "j", null)));
+    log.submit("sum", ADA, body("sum", List.of(), Scheduling.NONE.withAfterJob("j")));
     log.task("sum", ADA, new TaskEvent.PredecessorSucceeded(new TaskId("job.j"), results));
     log.succeed("sum", "", List.of(TOTAL));
   }

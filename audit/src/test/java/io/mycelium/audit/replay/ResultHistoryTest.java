@@ -81,7 +81,7 @@ final class ResultHistoryTest extends ProvenanceFixture {
 
   @Test
   void itemOfABatch_hasOnlyItsOwnArgumentsAndFiles() {
-    Scheduling batched = new Scheduling(0, 0, null, List.of(), 0, List.of(), 3);
+    Scheduling batched = Scheduling.NONE.withBatch(3);
     TaskFile foreign = file("#2/foreign", "foreign input");
     var _ =
         log.job(
@@ -319,13 +319,7 @@ final class ResultHistoryTest extends ProvenanceFixture {
         new JobEvent.Submitted(plan, new Submitter("ada", "ADMIN", ""), FileJournal.NOW));
 
     for (String job : List.of("lost", "pageless")) {
-      log.submit(
-          job,
-          ADA,
-          body(
-              "sum",
-              List.of(),
-              new Scheduling(0, 0, null, List.of(), 0, List.of(), null, job, null)));
+      log.submit(job, ADA, body("sum", List.of(), Scheduling.NONE.withAfterJob(job)));
       List<TaskFile> files = List.of(file("a/stdout", "5"));
       log.task(job, ADA, new TaskEvent.PredecessorSucceeded(TaskOrigin.OfJob.idOf(job), files));
       log.succeed(job, "", List.of(TOTAL));
@@ -356,7 +350,7 @@ final class ResultHistoryTest extends ProvenanceFixture {
 
   /** The job j, whose two items have different arguments and share a batch. */
   private void batch(boolean erasable, String result, List<TaskFile> outputs) {
-    Scheduling batched = new Scheduling(0, 0, null, List.of(), 0, List.of(), 2);
+    Scheduling batched = Scheduling.NONE.withBatch(2);
     var items = Stream.of("a", "b").map(name -> new ItemPage.Item(name, null, List.of()));
     var _ = log.job("j", batched, null, items.toList());
     var members = List.of(new Batch.Member(1, bytes("a")), new Batch.Member(2, bytes("b")));

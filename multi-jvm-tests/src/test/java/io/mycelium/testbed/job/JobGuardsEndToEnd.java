@@ -22,6 +22,7 @@ import io.mycelium.testbed.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -297,14 +298,65 @@ final class JobGuardsEndToEnd {
     assertThat(done("job retry yanked --wait")).contains("the current releases and settings");
     assertThat(done("task output job.yanked.1 --result")).contains("three second");
 
-    done(run + "pinned --where gate=last");
-    done("release pin kept 0.1.0");
-    done("config set labels.gate last");
+    done(run + "rolled-back --where gate=last");
     Waiting.awaitTrue(
-        "refused attempts", LIMIT, () -> events("Task|job.pinned.1", "task.attempt-lost") > 3);
-    done("task cancel job.pinned.1");
-    assertThat(refused("job status pinned --wait")).contains("pinned to 0.1.0");
+        "the first item", LIMIT, () -> events("Task|job.rolled-back.1", "task.submitted") == 1);
+    done("release policy kept manual --from 0.1.0");
+    assertThat(refused("job status rolled-back --wait"))
+        .contains("3 failed", "kept 0.1.2 can't be used");
+
+    done(run + "pinned --where gate=last");
+    done("release pin kept 0.1.2");
+    assertThat(refused("job status pinned --wait")).contains("3 failed", "pinned to 0.1.2");
     done("config unset labels.gate");
+  }
+
+  @Test
+  void job_failsOnOtherValuesInTheSettingsFile_andARetryTakesThem() throws IOException {
+    write(
+        "filed/component.yaml",
+        "{component: filed, memory: 16 MiB, operations: {main: {command: [printenv, MYCELIUM_SETTING_MODE]}}}");
+    done("publish WORK/filed");
+    done("config set filed:mode live");
+    write("pair", "a\nb\n");
+    done("run filed main --each-line WORK/pair --detach --job filed --where file=changed");
+    done("down");
+    Files.writeString(
+        FLEET.fleet().directory().resolve("mycelium.conf"),
+        "\nmycelium.configuration.filed.mode = file\n",
+        StandardOpenOption.APPEND);
+    FLEET.fleet().up();
+    done("config set labels.file changed");
+
+    assertThat(refused("job status filed --wait")).contains("2 failed", "mycelium.conf");
+    assertThat(done("job retry filed --wait")).doesNotContain("warning");
+    assertThat(done("task output job.filed.2 --result")).contains("file");
+  }
+
+  @Test
+  void retryOfAJobWithReuse_takesTheCurrentRecipe_andKeepsEachResultUnderItsOwnKey()
+      throws IOException {
+    write(
+        "mended/component.yaml",
+        "{component: mended, memory: 16 MiB, operations: {main: {command: [sh, main.sh]}}}");
+    write("mended/main.sh", "test $MYCELIUM_INPUT_LINE = a; echo old");
+    write("letters", "a\nb\n");
+    done("publish WORK/mended");
+    String run = "run mended main --each-line WORK/letters --reuse --output-dir WORK/";
+    assertThat(refused(run + "first --job mended")).contains("1 of 2");
+    write("mended/main.sh", "echo new $MYCELIUM_SETTING_MODE");
+    done("publish WORK/mended");
+    done("config set mended:mode set");
+
+    assertThat(done("job retry mended --wait"))
+        .contains("different releases: mended@0.1.0, mended@0.1.1", "from different settings");
+    done("job output mended --output-dir WORK/retried");
+    assertThat(done(run + "again")).contains("(1 ran, 1 reused)").doesNotContain("warning");
+
+    Path work = FLEET.fleet().work();
+    assertThat(work.resolve("retried/line-1/stdout")).hasContent("old");
+    assertThat(List.of("retried/line-2", "again/line-1", "again/line-2"))
+        .allSatisfy(item -> assertThat(work.resolve(item + "/stdout")).hasContent("new set"));
   }
 
   private static void publishKept(String word) throws IOException {

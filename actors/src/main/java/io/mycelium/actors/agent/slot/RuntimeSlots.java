@@ -5,6 +5,8 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.MissingModules;
 import io.mycelium.api.Component;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Configuration;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.ConfidentialFiles;
@@ -47,8 +49,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Slots in some tier: each bundle is checked against its chunks, unpacked and loaded by itself. */
@@ -86,6 +90,9 @@ public final class RuntimeSlots implements Slots {
   private final Folders folders;
   private final ImageTrees images;
   private final MissingModules missingModules = new MissingModules();
+
+  /** The settings of each component that was loaded, which include a task's dependencies. */
+  private final Map<ComponentId, Configuration> configurations = new ConcurrentHashMap<>();
 
   /**
    * @param tiers where components are loaded
@@ -146,6 +153,8 @@ public final class RuntimeSlots implements Slots {
       boolean isProgram = choice.isolation() == Isolation.PROGRAM;
       List<Path> code = code(bundle, manifest, choice, unpacked);
       LoadRequest request = request(wanted, manifest, code, storage);
+      Optional.ofNullable(request.facilities().configuration())
+          .ifPresent(values -> configurations.put(wanted.component(), values));
       LoadedSlot loaded = tiers.tier(choice).load(request);
       isInUse = true;
       return new Working(
@@ -157,8 +166,7 @@ public final class RuntimeSlots implements Slots {
           manifest.manifest().declaration().linksInputs(),
           manifest.manifest().program().map(Program::fixedPort).orElse(0),
           isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text),
-          new BaselineSettings(
-              wanted.component(), request.facilities().configuration(), isProgram));
+          new BaselineSettings(wanted.component(), configurations, isProgram));
     } catch (LoadException e) {
       isInUse = e.left().isPresent();
       throw SlotException.refused(
@@ -179,7 +187,7 @@ public final class RuntimeSlots implements Slots {
                               false,
                               0,
                               text -> text,
-                              new BaselineSettings(wanted.component(), null, false)),
+                              new BaselineSettings(wanted.component(), Map.of(), false)),
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
@@ -351,7 +359,8 @@ public final class RuntimeSlots implements Slots {
     }
 
     private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
-      Optional<String> conflict = settings.conflict(call.settings());
+      Supplier<Optional<String>> conflicts = settings.conflicts(call.settings());
+      Optional<String> conflict = conflicts.get();
       // A program that still runs must be adopted, and fails at its end.
       if (conflict.isPresent() && !call.resumes()) {
         listener.failed(conflict.get());
@@ -381,7 +390,9 @@ public final class RuntimeSlots implements Slots {
                 : CheckedAttempt.start(
                     component::run, attempt.on(fixedPort), check, listener::health);
         var _ =
-            running.outcome().thenAccept(outcome -> end(checked(outcome, call), running, listener));
+            running
+                .outcome()
+                .thenAccept(outcome -> end(checked(outcome, conflicts), running, listener));
         return new RuntimeAttempt(running);
       } catch (RejectedExecutionException | IllegalArgumentException e) {
         listener.failing(FailureCode.of(e));
@@ -390,12 +401,9 @@ public final class RuntimeSlots implements Slots {
       }
     }
 
-    private TaskOutcome checked(TaskOutcome outcome, SlotTasks.Call call) {
+    private static TaskOutcome checked(TaskOutcome outcome, Supplier<Optional<String>> conflicts) {
       return outcome instanceof TaskOutcome.Succeeded
-          ? settings
-              .conflict(call.settings())
-              .<TaskOutcome>map(TaskOutcome.Failed::new)
-              .orElse(outcome)
+          ? conflicts.get().<TaskOutcome>map(TaskOutcome.Failed::new).orElse(outcome)
           : outcome;
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,50 +79,7 @@ public record Scheduling(
     }
   }
 
-  /** Options without a baseline, which allow no killed processes. */
-  public Scheduling(
-      int retries,
-      int priority,
-      @Nullable Instant at,
-      List<TaskId> after,
-      int milliCpus,
-      List<String> where,
-      @Nullable Integer batch,
-      @Nullable String afterJob,
-      @Nullable Boolean reuse,
-      @Nullable Duration lostAfter) {
-    this(
-        retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter, null,
-        null);
-  }
-
-  /** Options that leave the wait for a paused attempt to the fleet. */
-  public Scheduling(
-      int retries,
-      int priority,
-      @Nullable Instant at,
-      List<TaskId> after,
-      int milliCpus,
-      List<String> where,
-      @Nullable Integer batch,
-      @Nullable String afterJob,
-      @Nullable Boolean reuse) {
-    this(retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, null);
-  }
-
-  /** Options without a job to wait for, and without reuse. */
-  public Scheduling(
-      int retries,
-      int priority,
-      @Nullable Instant at,
-      List<TaskId> after,
-      int milliCpus,
-      List<String> where,
-      @Nullable Integer batch) {
-    this(retries, priority, at, after, milliCpus, where, batch, null, null);
-  }
-
-  /** Options without batches. */
+  /** Options without any of the added ones. */
   public Scheduling(
       int retries,
       int priority,
@@ -129,7 +87,7 @@ public record Scheduling(
       List<TaskId> after,
       int milliCpus,
       List<String> where) {
-    this(retries, priority, at, after, milliCpus, where, null);
+    this(retries, priority, at, after, milliCpus, where, null, null, null, null, null, null);
   }
 
   private static TaskId predecessor(String job) {
@@ -145,52 +103,26 @@ public record Scheduling(
 
   /** The options of an item's own task. */
   public Scheduling unbatched() {
-    return new Scheduling(
-        retries,
-        priority,
-        at,
-        after,
-        milliCpus,
-        where,
-        null,
-        afterJob,
-        null,
-        lostAfter,
-        baseline,
-        allowKilled);
+    return withBatch(null).changed(draft -> draft.reuse = null);
+  }
+
+  /** The same options with another size of batches, or with none. */
+  public Scheduling withBatch(@Nullable Integer items) {
+    return changed(draft -> draft.batch = items);
+  }
+
+  /** The same options with another job to wait for, or with none. */
+  public Scheduling withAfterJob(@Nullable String job) {
+    return changed(draft -> draft.afterJob = job);
   }
 
   /** The same options for a task that is not repeated after a failure. */
   public Scheduling withoutRetries() {
-    return new Scheduling(
-        0,
-        priority,
-        at,
-        after,
-        milliCpus,
-        where,
-        batch,
-        afterJob,
-        reuse,
-        lostAfter,
-        baseline,
-        allowKilled);
+    return changed(draft -> draft.retries = 0);
   }
 
   Scheduling with(@Nullable Baseline other) {
-    return new Scheduling(
-        retries,
-        priority,
-        at,
-        after,
-        milliCpus,
-        where,
-        batch,
-        afterJob,
-        reuse,
-        lostAfter,
-        other,
-        allowKilled);
+    return changed(draft -> draft.baseline = other);
   }
 
   /** Whether the task waits for a time or for other tasks. */
@@ -200,19 +132,41 @@ public record Scheduling(
 
   /** The same options for a task that waits neither for a time nor for other tasks. */
   public Scheduling immediate() {
+    return withAfterJob(null)
+        .changed(
+            draft -> {
+              draft.at = null;
+              draft.after = List.of();
+            });
+  }
+
+  private Scheduling changed(Consumer<Draft> change) {
+    Draft draft = new Draft();
+    change.accept(draft);
     return new Scheduling(
-        retries,
+        draft.retries,
         priority,
-        null,
-        List.of(),
+        draft.at,
+        draft.after,
         milliCpus,
         where,
-        batch,
-        null,
-        reuse,
+        draft.batch,
+        draft.afterJob,
+        draft.reuse,
         lostAfter,
-        baseline,
+        draft.baseline,
         allowKilled);
+  }
+
+  /** The options that a copy may change. */
+  private final class Draft {
+    int retries = retries();
+    @Nullable Instant at = at();
+    List<TaskId> after = after();
+    @Nullable Integer batch = batch();
+    @Nullable String afterJob = afterJob();
+    @Nullable Boolean reuse = reuse();
+    @Nullable Baseline baseline = baseline();
   }
 
   /** The options that are set, as a submission has them. Stored body digests depend on it. */

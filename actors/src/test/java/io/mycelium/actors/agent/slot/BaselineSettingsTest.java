@@ -9,48 +9,73 @@ import io.mycelium.api.Version;
 import io.mycelium.runtime.HeldConfiguration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BaselineSettingsTest {
+  private static final ComponentId FIT = new ComponentId("fit");
+  private static final ComponentId LIBRARY = new ComponentId("library");
+  private static final Map<String, String> FIRST = Map.of("mode", "first");
+  private static final Map<String, String> SECOND = Map.of("mode", "second");
+
+  private final HeldConfiguration current = new HeldConfiguration(FIRST, live -> live);
+
   @Test
   void changedSettings_areKeptForAProgram_andFailAnyOtherComponent() {
-    Map<String, String> first = Map.of("mode", "first");
-    HeldConfiguration current = new HeldConfiguration(first, live -> live);
-    BaselineSettings program = new BaselineSettings(new ComponentId("fit"), current, true);
-    BaselineSettings java = new BaselineSettings(new ComponentId("fit"), current, false);
-    assertThat(java.conflict(first)).isEmpty();
+    Map<String, String> kept = kept(FIT, FIRST, Map.of());
+    BaselineSettings program = new BaselineSettings(FIT, Map.of(FIT, current), true);
+    BaselineSettings java = new BaselineSettings(FIT, Map.of(FIT, current), false);
+    assertThat(java.conflicts(kept).get()).isEmpty();
 
-    current.replace(Map.of("mode", "second"));
+    current.replace(SECOND);
 
-    assertThat(program.values(first)).isEqualTo(first);
-    assertThat(program.conflict(first)).isEmpty();
-    assertThat(java.conflict(first).orElseThrow())
+    assertThat(program.values(kept)).isEqualTo(FIRST);
+    assertThat(program.conflicts(kept).get()).isEmpty();
+    assertThat(java.conflicts(kept).get().orElseThrow())
         .contains("settings of fit have changed", "'job retry JOB'", "'task retry RUN'");
-    assertThat(java.conflict(null)).isEmpty();
+    assertThat(java.conflicts(null).get()).isEmpty();
+  }
+
+  @Test
+  void changedSettingsOfADependency_failTheAttempt_alsoIfTheChangeIsUndone() {
+    Map<String, String> kept = kept(LIBRARY, FIRST, Map.of());
+    BaselineSettings java = new BaselineSettings(FIT, Map.of(LIBRARY, current), false);
+    Supplier<Optional<String>> running = java.conflicts(kept);
+    assertThat(running.get()).isEmpty();
+
+    current.replace(SECOND);
+    assertThat(java.conflicts(kept).get().orElseThrow()).contains("of library have changed");
+
+    current.replace(FIRST);
+    assertThat(running.get().orElseThrow()).contains("of library have changed");
+    assertThat(java.conflicts(kept).get()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void taskWithAKey_runsOnlyWhereTheFileHasTheValuesOfThatKey(boolean isProgram) {
-    Map<String, String> first = Map.of("mode", "first");
-    Map<String, String> kept =
-        new Baseline(Version.parse("1.0.0"), false, List.of(), Map.of())
-            .withFile(Recipe.digest(first))
-            .settings();
+  void task_runsOnlyWhereTheFileHasTheValuesOfItsBaseline(boolean isProgram) {
+    Map<String, String> kept = kept(FIT, Map.of(), FIRST);
 
-    assertThat(onNodeWith(Map.of("mode", "second"), isProgram).conflict(kept).orElseThrow())
+    assertThat(onNodeWith(SECOND, isProgram).conflicts(kept).get().orElseThrow())
         .contains("mycelium.conf", "fit", "retry it")
         .doesNotContain("second");
-    assertThat(onNodeWith(Map.of(), isProgram).conflict(kept)).isPresent();
-    assertThat(onNodeWith(Map.of(), isProgram).conflict(Map.of())).isEmpty();
-    assertThat(onNodeWith(first, isProgram).conflict(kept)).isEmpty();
-    assertThat(onNodeWith(first, isProgram).values(kept)).isEqualTo(first);
+    assertThat(onNodeWith(Map.of(), isProgram).conflicts(kept).get()).isPresent();
+    assertThat(onNodeWith(FIRST, isProgram).conflicts(kept).get()).isEmpty();
+    assertThat(onNodeWith(FIRST, isProgram).values(kept)).isEqualTo(FIRST);
+  }
+
+  private static Map<String, String> kept(
+      ComponentId component, Map<String, String> live, Map<String, String> file) {
+    return new Baseline(Version.parse("1.0.0"), false, List.of(), live)
+        .withFile(component, Recipe.digest(file))
+        .settings();
   }
 
   private static BaselineSettings onNodeWith(Map<String, String> file, boolean isProgram) {
-    HeldConfiguration current = new HeldConfiguration(file, live -> live.isEmpty() ? file : live);
-    return new BaselineSettings(new ComponentId("fit"), current, isProgram);
+    HeldConfiguration held = new HeldConfiguration(file, live -> live.isEmpty() ? file : live);
+    return new BaselineSettings(FIT, Map.of(FIT, held), isProgram);
   }
 }

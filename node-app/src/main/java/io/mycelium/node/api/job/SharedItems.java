@@ -47,7 +47,7 @@ public final class SharedItems {
     var _ =
         settingsAreRecent.refusal(
             () -> {
-              settings = tasks.recipes().settings(recipe.component());
+              settings = tasks.recipes().settings(recipe);
               return Optional.empty();
             });
     SharedTasks.Asker asker =

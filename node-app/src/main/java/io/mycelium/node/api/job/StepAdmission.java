@@ -186,7 +186,7 @@ public final class StepAdmission {
             who,
             run.trace(),
             recipe,
-            recipes.settings(component),
+            recipes.settings(recipe),
             erasable,
             step.rerun(),
             step.reuse().orElse(false)),

@@ -19,7 +19,6 @@ import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -31,8 +30,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  * block, and throw their refusals.
  */
 public final class Baselines {
-  /** Has no pin of its own, and is no canary. */
-  static final NodeId ANY_NODE = new NodeId("0".repeat(Digest.HEX_LENGTH));
-
   private static final Duration RULES_LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(2);
 
@@ -60,9 +56,10 @@ public final class Baselines {
   private record Checked(NodeId node, ComponentId component, Baseline baseline) {}
 
   /**
-   * What a new task would run with.
+   * The releases and settings of a new task.
    *
    * @param releases that of the component, and then its dependencies
+   * @param settings the live ones of these releases
    * @param baseline null while a node is too old to keep one
    */
   record Current(
@@ -79,16 +76,12 @@ public final class Baselines {
     Need need = template.loads().getFirst();
     return areKept()
         ? template.withBaseline(
-            current(nodeOf(template), need.component(), need.range()).baseline())
+            current(Baseline.nodeOf(template), need.component(), need.range()).baseline())
         : template;
   }
 
   private boolean areKept() {
     return gate.isOpen(Feature.BASELINES) || gate.allows(Feature.BASELINES);
-  }
-
-  private static NodeId nodeOf(NetworkTask task) {
-    return Objects.requireNonNullElse(task.work().requirements().node(), ANY_NODE);
   }
 
   Current current(NodeId node, ComponentId component, VersionRange range) {
@@ -101,8 +94,10 @@ public final class Baselines {
     PolicedReleaseView view = new PolicedReleaseView(context.registry(), rules);
     List<Release> releases = releases(node, component, range, rules);
     Release own = releases.getFirst();
-    Map.Entry<Long, Map<SettingId, String>> settings = timeline(component).lastEntry();
     boolean isKept = areKept();
+    List<ComponentId> components =
+        isKept ? releases.stream().map(Release::component).toList() : List.of(component);
+    Map.Entry<Long, Map<SettingId, String>> settings = timeline(components).lastEntry();
     if (!isKept || !own.traits().program()) {
       awaitSettled(settings.getKey());
     }
@@ -116,17 +111,21 @@ public final class Baselines {
                 .toList(),
             settings.getValue().entrySet().stream()
                 .collect(Collectors.toMap(each -> each.getKey().toString(), Map.Entry::getValue)));
+    for (ComponentId each : components) {
+      baseline = baseline.withFile(each, Recipe.digest(context.live().ownValues(each)));
+    }
     return new Current(releases, settings.getValue(), isKept ? baseline : null);
   }
 
   /** Refuses the tasks of a recipe if one of its releases is withdrawn or rolled back. */
   public void requireAllowed(Recipe recipe) {
-    requireAllowed(ANY_NODE, recipe.component(), recipe.baseline());
+    requireAllowed(Baseline.ANY_NODE, recipe.component(), recipe.baseline());
   }
 
   /** The same for the template of a job. */
   public void requireAllowed(NetworkTask template) {
-    requireAllowed(nodeOf(template), template.loads().getFirst().component(), template.baseline());
+    requireAllowed(
+        Baseline.nodeOf(template), template.loads().getFirst().component(), template.baseline());
   }
 
   private void requireAllowed(NodeId node, ComponentId component, @Nullable Baseline baseline) {
@@ -149,10 +148,10 @@ public final class Baselines {
     allowed.put(new Checked(node, component, baseline), Deadline.after(VALID));
   }
 
-  /** The live settings of a component from each time on. */
-  NavigableMap<Long, Map<SettingId, String>> timeline(ComponentId component) {
-    return EntityClient.reading(
-        () -> new SettingLog(context.journal()).timeline(component.value()));
+  /** The live settings of components from each time on. */
+  NavigableMap<Long, Map<SettingId, String>> timeline(List<ComponentId> components) {
+    Set<String> names = components.stream().map(ComponentId::value).collect(Collectors.toSet());
+    return EntityClient.reading(() -> new SettingLog(context.journal()).timeline(names));
   }
 
   /** A task that starts earlier may get the settings before this change. */

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the {@link Recipe} of a component from the fleet's present state. Calls block, and throw
@@ -39,7 +40,7 @@ public record Recipes(
     Function<ComponentId, Set<String>> secrets) {
   /** The recipe of the release that a new task with this range would run. */
   public Recipe of(ComponentId component, VersionRange range, String operation) {
-    Baselines.Current current = baselines.current(Baselines.ANY_NODE, component, range);
+    Baselines.Current current = baselines.current(Baseline.ANY_NODE, component, range);
     List<Release> releases = current.releases();
     Manifest manifest = releases.getFirst().verified().manifest();
     if (manifest.runsSteps()) {
@@ -53,12 +54,12 @@ public record Recipes(
         component,
         manifest.version(),
         Recipe.contentOf(releases, component, operation),
-        digest(component, settings),
+        digest(components(component, baseline), settings),
         leftOut(manifest, operation),
         !offers(manifest).isEmpty()
             || releases.stream().anyMatch(release -> release.bundles().count() > 1)
             || settings.keySet().stream().anyMatch(id -> !id.on().equals(SettingsApi.ALL)),
-        baseline == null ? null : baseline.withFile(digest(component, Map.of())));
+        baseline);
   }
 
   /** The plan with a baseline of this moment; in a recipe, if it has the option {@code reuse}. */
@@ -71,12 +72,13 @@ public record Recipes(
         : plan.withRecipe(of(need.component(), need.range(), work.operation()));
   }
 
-  /** The digest of a component's settings from each time on. */
-  public NavigableMap<Long, Digest> settings(ComponentId component) {
+  /** The digest of the settings of a recipe's components from each time on. */
+  public NavigableMap<Long, Digest> settings(Recipe recipe) {
+    List<ComponentId> components = components(recipe.component(), recipe.baseline());
     NavigableMap<Long, Digest> digests = new TreeMap<>();
     baselines
-        .timeline(component)
-        .forEach((timeMs, values) -> digests.put(timeMs, digest(component, values)));
+        .timeline(components)
+        .forEach((timeMs, values) -> digests.put(timeMs, digest(components, values)));
     return digests;
   }
 
@@ -90,8 +92,19 @@ public record Recipes(
         : Recipe.digest(Map.of(recipe.settings().hex(), Integer.toString(writes)));
   }
 
-  private Digest digest(ComponentId component, Map<SettingId, String> settings) {
-    Map<String, String> fields = new HashMap<>(context.live().ownValues(component));
+  /** The components whose settings are part of a key; the task's own comes first. */
+  private static List<ComponentId> components(ComponentId own, @Nullable Baseline baseline) {
+    return baseline == null
+        ? List.of(own)
+        : baseline.releases(own).stream().map(NetworkTask.Need::component).toList();
+  }
+
+  /** INVARIANT: if no dependency has settings, the digest is that of earlier versions. */
+  private Digest digest(List<ComponentId> components, Map<SettingId, String> settings) {
+    Map<String, String> fields = new HashMap<>(context.live().ownValues(components.getFirst()));
+    for (ComponentId other : components.subList(1, components.size())) {
+      context.live().ownValues(other).forEach((key, value) -> fields.put(other + ":" + key, value));
+    }
     settings.forEach((id, value) -> fields.put(id.toString(), value));
     return Recipe.digest(fields);
   }

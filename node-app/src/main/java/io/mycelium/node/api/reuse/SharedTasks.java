@@ -122,8 +122,7 @@ public final class SharedTasks {
   public Outcome submit(TaskId request, NetworkTask body, Principal who, boolean erasable) {
     NetworkTask.Need need = body.loads().getFirst();
     Recipe recipe = recipes.of(need.component(), need.range(), body.work().operation());
-    Asker asker =
-        new Asker(who, request.value(), recipe, recipes.settings(need.component()), erasable);
+    Asker asker = new Asker(who, request.value(), recipe, recipes.settings(recipe), erasable);
     Found found =
         obtain(asker, recipe.key(body.work(), erasable ? Recipe.ERASABLE : ""), body.work(), null);
     Launch launch = found.launch();
