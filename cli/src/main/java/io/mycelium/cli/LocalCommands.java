@@ -40,6 +40,7 @@ final class LocalCommands {
           "backup-schedule remove",
           "dev",
           "journal accept-restore",
+          "journal end-hold",
           "journal init",
           "journal migrate",
           "journal archive",

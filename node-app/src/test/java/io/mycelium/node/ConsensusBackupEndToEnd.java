@@ -103,6 +103,7 @@ final class ConsensusBackupEndToEnd {
     fleet.assertNoOrphan();
     fleet = new Program(temp, name);
     fleet.done("restore", temp.resolve(name + ".backup").toString());
+    fleet.done("journal", "end-hold");
     fleet.done("up", "--detach");
     Samples.eventually(
         () ->

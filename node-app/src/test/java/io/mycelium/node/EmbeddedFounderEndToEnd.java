@@ -52,6 +52,7 @@ final class EmbeddedFounderEndToEnd {
     first.done("down");
 
     second.done("restore", backup);
+    second.done("journal", "end-hold");
     second.done("up", "--detach");
 
     assertThat(names(second)).containsExactly("node-1", "worker-1");
@@ -75,6 +76,7 @@ final class EmbeddedFounderEndToEnd {
     assertThat(second.refused("up", "--detach")).contains("last ran on PostgreSQL or Cassandra");
     first.done(
         "restore", backup, "--journal", CassandraServer.shared().newJournal(), "--journal-only");
+    first.done("journal", "end-hold");
     first.done("up", "--detach");
 
     assertThat(names(first)).containsExactly("node-1", "worker-1", "worker-2");

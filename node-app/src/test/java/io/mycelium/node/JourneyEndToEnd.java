@@ -231,13 +231,14 @@ final class JourneyEndToEnd {
     runPipeline();
     run(
         """
-        mycelium backup-schedule set "$PWD/backups" --files
+        mycelium backup-schedule set "$PWD/backups"
         mycelium down
         chmod -R u+w fleet && rm -r fleet
-        mycelium restore --check backups/*/*.backup
-        mycelium restore backups/*/*.backup
+        mycelium restore --check backups
+        mycelium restore backups
         mycelium up --advertise "$ADDRESS" --detach
         mycelium backup-schedule set "$PWD/backups" --take-over
+        mycelium journal end-hold
         mycelium schedule trigger minutely
         mycelium job output minutely.manual-1 --wait --output-dir restored
         """);

@@ -103,6 +103,7 @@ final class LongReleaseLogEndToEnd {
     late.done("down");
     member.done("down");
     restored.done("restore", backup.toString());
+    restored.done("journal", "end-hold");
     restored.done("up", "--detach");
     Path refusal = temp.resolve("refusal.txt");
     assertThat(late.start(refusal, "up", "--detach").waitFor()).isNotZero();

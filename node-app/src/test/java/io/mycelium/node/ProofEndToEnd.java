@@ -57,6 +57,7 @@ final class ProofEndToEnd {
 
     checkTampering();
     restored.done("restore", temp.resolve("fleet.backup").toString());
+    restored.done("journal", "end-hold");
     restored.done("up", "--detach");
     restored.done("audit", "checkpoints", "--sign");
     assertThat(restored.done("audit", "verify")).contains("was restored from a backup");

@@ -78,6 +78,7 @@ final class ReleasedFleetEndToEnd {
   @MethodSource(Samples.EARLIER)
   void backup_ofARelease_restoresWhole(Path release) throws Exception {
     var _ = surface.command("restore " + release.resolve("fleet.backup"));
+    fleet.done("journal", "end-hold");
     fleet.done("up", "--detach");
 
     assertEventsAndToken(release);

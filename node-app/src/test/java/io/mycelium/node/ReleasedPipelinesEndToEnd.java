@@ -7,10 +7,8 @@ import io.mycelium.persistence.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,16 +60,10 @@ final class ReleasedPipelinesEndToEnd {
   void scheduledBackup_ofARelease_hasItsDataAndGoesOn(Path release) throws Exception {
     Samples.unzip(release.resolve("pipelines.zip"), temp);
     Files.move(fleet.data(), temp.resolve("lost"));
-    try (Stream<Path> files = Files.walk(temp.resolve("backups"))) {
-      String newest =
-          files
-              .map(Path::toString)
-              .filter(file -> file.endsWith(".backup"))
-              .max(Comparator.naturalOrder())
-              .orElseThrow();
-      fleet.doneAlone("restore", "--check", newest);
-      fleet.done("restore", newest);
-    }
+    String backups = temp.resolve("backups").toString();
+    fleet.doneAlone("restore", "--check", backups);
+    fleet.done("restore", backups);
+    fleet.done("journal", "end-hold");
 
     fleet.done("up", "--detach");
 

@@ -83,6 +83,7 @@ final class ReleasedProgramsEndToEnd {
   void backup_ofARelease_hasTheRulesAndTheKeysOfTasks(Path release) throws Exception {
     Samples.unzip(release.resolve("programs.zip"), temp.resolve("sample"));
     founder.done("restore", release.resolve("programs.backup").toString());
+    founder.done("journal", "end-hold");
     founder.done("up", "--detach");
 
     assertFleetFiles(temp.resolve("sample"));

@@ -151,6 +151,7 @@ final class ReleasesEndToEnd {
     fleet.done("down");
 
     cutOff.done("restore", temp.resolve("before.backup").toString());
+    cutOff.done("journal", "end-hold");
     cutOff.done("up", "--detach");
     assertThat(cutOff.done("get", "releases")).doesNotContain(COMPONENT);
     assertThat(cutOff.done("release", "import", carried.toString()))

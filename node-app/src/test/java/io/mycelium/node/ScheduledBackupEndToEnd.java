@@ -87,14 +87,7 @@ final class ScheduledBackupEndToEnd {
     fleet.done("up", "--nodes", "1", "--detach");
     assertThat(
             fleet.done(
-                "backup-schedule",
-                "set",
-                disk.toString(),
-                "--cron",
-                "@yearly",
-                "--keep",
-                "1",
-                "--files"))
+                "backup-schedule", "set", disk.toString(), "--cron", "@yearly", "--keep", "1"))
         .contains("000001-", "on the disk of the fleet directory");
     addWork();
     // The first publication has made a key.
@@ -123,6 +116,7 @@ final class ScheduledBackupEndToEnd {
     assertThat(restored.data()).doesNotExist();
     fleet.done("down");
     assertThat(restored.done("restore", backup)).contains("is paused");
+    restored.done("journal", "end-hold");
     restored.done("up", "--detach");
 
     Path outputs = temp.resolve("outputs");
@@ -152,7 +146,7 @@ final class ScheduledBackupEndToEnd {
     assertThat(fleet.done("restore", "--check", kept)).contains("intact").doesNotContain("lacks");
 
     String single = temp.resolve("single.backup").toString();
-    fleet.done("backup", single);
+    assertThat(fleet.refused("backup", single)).contains("put this archive back", "is incomplete");
     assertThat(fleet.refused("restore", "--check", single)).contains("lacks 1 archives");
     assertThat(fleet.done("restore", "--check", single, "--allow-missing"))
         .contains("it lacks 1 archives");
@@ -193,7 +187,7 @@ final class ScheduledBackupEndToEnd {
     fleet.done("backup", whole);
     Files.delete(sealed);
     String lacking = temp.resolve("lacking.backup").toString();
-    fleet.done("backup", lacking);
+    assertThat(fleet.refused("backup", lacking)).contains("1 sealed files", "is incomplete");
 
     assertThat(fleet.done("restore", "--check", whole)).contains("intact").doesNotContain("lacks");
     assertThat(fleet.refused("restore", "--check", lacking))

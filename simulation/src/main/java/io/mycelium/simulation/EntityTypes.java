@@ -203,7 +203,7 @@ final class EntityTypes {
         new JobCommand.Stop(),
         (id, shard) -> JobActor.create(new JobName(id), jobs, shard));
     SchedulePorts schedules =
-        new SchedulePorts(process, launches::run, clock, clock, Instant.EPOCH);
+        new SchedulePorts(process, launches::run, clock, clock, Instant.EPOCH, () -> false);
     add(
         ScheduleActor.KEY,
         new ScheduleCommand.Stop(),

@@ -141,6 +141,11 @@ public final class ScheduleActor
   }
 
   private Decision<ScheduleEvent, ScheduleState> tick(ScheduleState state) {
+    if (ports.held().getAsBoolean()) {
+      delay = "it waits after a restore, until 'mycelium journal end-hold'";
+      tickAfter(WHILE_RUNNING);
+      return Decision.none();
+    }
     if (round.isEmpty() && !state.active().isEmpty()) {
       launch(state);
       return Decision.none();

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /**
  * The ports of schedules to their node.
@@ -14,10 +15,12 @@ import java.util.function.BiFunction;
  * @param clock stamps events, and never goes back
  * @param wallClock decides which runs are due
  * @param restored when the journal was last restored from a backup; the epoch for never
+ * @param held whether schedules wait, because the journal was restored
  */
 public record SchedulePorts(
     Entities entities,
     BiFunction<ScheduleState, String, CompletableFuture<Launch>> launcher,
     InstantSource clock,
     InstantSource wallClock,
-    Instant restored) {}
+    Instant restored,
+    BooleanSupplier held) {}

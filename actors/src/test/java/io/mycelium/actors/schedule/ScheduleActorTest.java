@@ -31,6 +31,7 @@ final class ScheduleActorTest {
   private static final String RUN = "hourly.20270101T0100Z";
 
   private volatile Instant now = DUE.minusSeconds(600);
+  private volatile boolean held;
 
   @AfterAll
   static void stop() {
@@ -38,7 +39,7 @@ final class ScheduleActorTest {
   }
 
   @Test
-  void run_whoseSubmissionWasLost_isLaunchedAgainAfterARecovery() {
+  void run_waitsForTheEndOfAHold_andIsLaunchedAgainAfterARecovery() {
     TestProbe<String> launched = ACTORS.createTestProbe();
     SchedulePorts ports =
         new SchedulePorts(
@@ -49,7 +50,8 @@ final class ScheduleActorTest {
             },
             InstantSource.system(),
             () -> now,
-            Instant.EPOCH);
+            Instant.EPOCH,
+            () -> held);
     EventSourcedBehaviorTestKit<ScheduleCommand, Envelope, Audited<ScheduleState>> kit =
         AuditedKit.run(
             ACTORS,
@@ -58,7 +60,10 @@ final class ScheduleActorTest {
                 ports,
                 ACTORS.<ClusterSharding.ShardCommand>createTestProbe().ref()));
     kit.<ScheduleReply>runCommand(to -> new ScheduleCommand.Add(RULE, false, Jobs.ADA, to));
+    held = true;
     now = DUE;
+    assertThat(kit.runCommand(new ScheduleCommand.Tick()).state().state().runs().open()).isEmpty();
+    held = false;
     kit.runCommand(new ScheduleCommand.Tick());
     launched.expectMessage(RUN);
 

@@ -4,8 +4,12 @@ import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.RestoreHold;
+import io.mycelium.machine.warden.WardenState;
 import java.net.URI;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
 
 /** The token of a command, and the certificate authority that verifies the nodes that get it. */
@@ -37,6 +41,13 @@ final class ApiCredentials {
                     new RefusedException(
                         "a token is needed: set MYCELIUM_TOKEN; there is no fleet in %s to take one from"
                             .formatted(fleet.data())));
+    // The directory's token may have been revoked by an event that the restore has lost.
+    if (fleet.url().isEmpty() && Files.exists(RestoreHold.marker(here))) {
+      Optional<WardenState> warden = WardenState.read(here.root());
+      if (warden.isPresent()) {
+        return warden.get().machineToken();
+      }
+    }
     return DirectoryAccess.token(here, allowsMachineToken && fleet.url().isEmpty());
   }
 

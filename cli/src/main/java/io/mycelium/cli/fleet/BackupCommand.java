@@ -1,6 +1,7 @@
 package io.mycelium.cli.fleet;
 
 import io.mycelium.audit.proof.ArchivedJournal;
+import io.mycelium.audit.proof.SealEvent;
 import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.DirectoryAccess;
@@ -17,6 +18,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.BackupSchedule;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.FleetBackup;
+import io.mycelium.machine.backup.PackedFiles;
 import io.mycelium.machine.backup.SealedFileDisk;
 import io.mycelium.machine.backup.SealedGaps;
 import io.mycelium.machine.identity.DirectoryOwner;
@@ -40,7 +42,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description =
-        "Saves the fleet's journal, keys, bundles and the files that components offer to one file."
+        "Saves the fleet's journal, keys, bundles, the files of tasks and those that components offer to one file."
+            + " Exits with 1 if the backup lacks any of them."
             + " Keep it as secret as the fleet directory.")
 public final class BackupCommand extends FleetCommand {
 
@@ -57,6 +60,12 @@ public final class BackupCommand extends FleetCommand {
       converter = SecondsConverter.class,
       defaultValue = "60")
   private Duration limit = Duration.ZERO;
+
+  @Option(names = "--no-files", description = "Leaves out the inputs, outputs and logs of tasks.")
+  private boolean noFiles;
+
+  /** The archives and sealed files that a backup is without. */
+  private record Gaps(List<String> texts, boolean areAccepted, boolean werePutBack) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -77,6 +86,7 @@ public final class BackupCommand extends FleetCommand {
     }
     List<String> leftOut = new ArrayList<>();
     String done;
+    boolean complete;
     // INVARIANT: the components before the journal, which must know what their files refer to.
     try (ComponentBackup components = new ComponentBackup(directory)) {
       leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec())));
@@ -86,42 +96,45 @@ public final class BackupCommand extends FleetCommand {
         var _ = fetchBundles(directory, missing);
       }
       done = write(target);
-      List<String> gaps = new ArrayList<>();
-      if (findGaps(directory, target, true, gaps)) {
+      Gaps gaps = findGaps(directory, target, true);
+      if (gaps.werePutBack()) {
         note("backup: starting again, with the sealed files that are back in archive/");
         Files.delete(target);
         done = write(target);
-        gaps.clear();
-        var _ = findGaps(directory, target, false, gaps);
+        gaps = findGaps(directory, target, false);
       }
-      leftOut.addAll(gaps);
+      leftOut.addAll(gaps.texts());
       components.recordUnsaved();
       // A release may have been published between the fetch and the copy of the journal.
       if (shared && missing.isEmpty() && fetchBundles(directory, missing) > 0) {
         missing.add("the bundles that were published during the backup: repeat it");
       }
-      leftOut.addAll(missing);
+      if (!noFiles) {
+        PackedFiles.omission(target).ifPresent(missing::add);
+      }
       if (!components.areIn(target)) {
-        leftOut.add(
+        missing.add(
             "the components' files, since the warden is of an older version: restart it with 'mycelium down' and 'up', and repeat the backup");
       }
+      leftOut.addAll(missing);
+      complete = components.hasAll() && gaps.areAccepted() && missing.isEmpty();
     } catch (IOException e) {
       throw new WardenException(
           "the fleet in %s can't be backed up to %s: %s".formatted(fleet.data(), target, e), e);
     }
-    leftOut.addAll(neverIncluded(fleet.data(), false));
-    return report(this, target, done, leftOut);
+    leftOut.addAll(neverIncluded(fleet.data(), !noFiles));
+    return report(this, target, done, leftOut, complete);
   }
 
   /**
-   * Names the archives and sealed files that a written backup lacks; true if some were put back. It
-   * runs after the backup, since opening a stopped journal may migrate or create it.
+   * Names the archives and sealed files that a written backup lacks. It runs after the backup,
+   * since opening a stopped journal may migrate or create it.
    */
-  private boolean findGaps(
-      FleetDirectory directory, Path backup, boolean putBack, List<String> gaps) {
+  private Gaps findGaps(FleetDirectory directory, Path backup, boolean putBack) {
     if (Files.notExists(directory.archives()) && WardenClient.find(fleet.data()).isEmpty()) {
-      return false;
+      return new Gaps(List.of(), true, false);
     }
+    List<String> gaps = new ArrayList<>();
     try {
       return LocalLog.with(
           directory.root(),
@@ -132,15 +145,21 @@ public final class BackupCommand extends FleetCommand {
             }
             SealedGaps sealed =
                 SealedGaps.of(directory, backup, log.seals().current().seals(), log.sealed());
+            boolean areAccepted =
+                gaps.isEmpty()
+                    && (sealed.absent().isEmpty()
+                        || sealed.absent().stream()
+                            .map(SealEvent.Seal::name)
+                            .allMatch(RestoreGaps.givenUp(directory, log.store())));
             gaps.addAll(sealed.omissions());
-            return putBack && sealed.putBack();
+            return new Gaps(gaps, areAccepted, putBack && sealed.putBack());
           });
     } catch (IOException | RuntimeException e) {
       // The backup is valid without this check, and a damaged log must not fail it.
       gaps.add(
           "any archives or sealed files that archive/ lacks (%s): 'mycelium restore --check' finds them"
               .formatted(OperatorWords.of(e)));
-      return false;
+      return new Gaps(gaps, true, false);
     }
   }
 
@@ -151,13 +170,11 @@ public final class BackupCommand extends FleetCommand {
       leftOut.add("the components' files of workers: copy the folder nodes/NODE/data of each");
     } else if (Machine.of(data).isPresent()) {
       leftOut.add(
-          storedFiles
-              ? "the keys, the components' files and the stored files of other machines: run 'mycelium backup-schedule set' on each"
-              : "the keys and the components' files of other machines: run 'mycelium backup' on each");
+          "the keys, the components' files and the stored files of other machines: back up each member");
     }
     if (!storedFiles) {
       leftOut.add(
-          "the inputs, outputs and logs of tasks: copy the folder nodes/NODE/files of each node, or use 'mycelium backup-schedule set FOLDER --files'");
+          "the inputs, outputs and logs of tasks: copy the folder nodes/NODE/files of each node; a schedule has them with --files");
     }
     leftOut.add(
         "the data of volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
@@ -170,14 +187,25 @@ public final class BackupCommand extends FleetCommand {
     return leftOut;
   }
 
-  /** Prints what a backup holds and leaves out. */
-  static int report(FleetCommand verb, Path file, String holds, List<String> leftOut) {
+  /** Prints what a backup holds and leaves out; returns the exit code. */
+  static int report(
+      FleetCommand verb, Path file, String holds, List<String> leftOut, boolean complete) {
     FleetDirectory.open(verb.fleet.data())
         .flatMap(directory -> SealedFileDisk.warning(directory, file))
         .ifPresent(text -> verb.note("warning: " + text));
-    Resource made = new Resource(file.toString(), Map.of("holds", holds, "left-out", leftOut));
-    return verb.done(
-        made, "backed up %s\nleft out: %s".formatted(holds, String.join("\nleft out: ", leftOut)));
+    Resource made =
+        new Resource(
+            file.toString(), Map.of("holds", holds, "left-out", leftOut, "complete", complete));
+    int code =
+        verb.done(
+            made,
+            "backed up %s\nleft out: %s".formatted(holds, String.join("\nleft out: ", leftOut)));
+    if (!complete) {
+      throw new RefusedException(
+          "%s is incomplete: keep it, but correct the causes that the output names, and take another backup"
+              .formatted(file));
+    }
+    return code;
   }
 
   private int fetchBundles(FleetDirectory directory, List<String> missing) {
@@ -205,7 +233,15 @@ public final class BackupCommand extends FleetCommand {
       return Unfinished.of(
               "The warden goes on writing %s, and deletes it if that fails".formatted(target),
               "The backup is complete when this succeeds: unzip -tq " + name)
-          .onExit(err(), () -> warden.get().order("backup", target.toString(), progress));
+          .onExit(
+              err(),
+              () ->
+                  warden
+                      .get()
+                      .order(
+                          noFiles ? "backup-without-files" : "backup",
+                          target.toString(),
+                          progress));
     }
     return Unfinished.of(
             "The backup has stopped, and %s is incomplete".formatted(target),
@@ -214,6 +250,7 @@ public final class BackupCommand extends FleetCommand {
             err(),
             () ->
                 Ticker.during(
-                    status -> FleetBackup.ofStopped(fleet.data(), target, status), progress));
+                    status -> FleetBackup.ofStopped(fleet.data(), target, !noFiles, status),
+                    progress));
   }
 }

@@ -10,6 +10,7 @@ import io.mycelium.machine.backup.ScheduledBackup;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.ServedJournal;
 import io.mycelium.machine.warden.WardenClient;
 import java.io.IOException;
@@ -39,7 +40,23 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
                 BackupCommand.neverIncluded(fleet.root(), storedFiles))
             .flatMap(List::stream)
             .toList();
-    return BackupCommand.report(verb, taken.file(), taken.holds(), leftOut);
+    return BackupCommand.report(
+        verb,
+        taken.file(),
+        taken.holds(),
+        leftOut,
+        taken.complete() && areGivenUp(taken.absentSealed()));
+  }
+
+  private boolean areGivenUp(List<Path> sealed) {
+    if (sealed.isEmpty()) {
+      return true;
+    }
+    try (FleetStore store = FleetStore.open(fleet.root())) {
+      return sealed.stream()
+          .map(file -> String.valueOf(file.getFileName()))
+          .allMatch(RestoreGaps.givenUp(fleet, store.reader()));
+    }
   }
 
   private ScheduledBackup.Taken run(BackupSchedule schedule, Consumer<String> status) {

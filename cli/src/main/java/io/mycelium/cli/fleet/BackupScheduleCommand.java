@@ -48,7 +48,7 @@ public final class BackupScheduleCommand extends CommandGroup {
   /** When backups are taken, and what stays. A forgotten option must not delete backups. */
   static final class Rule {
 
-    private static final BackupPlan FIRST = new BackupPlan("", "", "@daily", "UTC", 7, false);
+    private static final BackupPlan FIRST = new BackupPlan("", "", "@daily", "UTC", 7, true);
 
     @Option(
         names = "--cron",
@@ -72,7 +72,7 @@ public final class BackupScheduleCommand extends CommandGroup {
         names = "--files",
         negatable = true,
         description =
-            "Includes the inputs, outputs and logs of tasks that this machine stores (for a new schedule: no).")
+            "Includes the inputs, outputs and logs of tasks that this machine stores (for a new schedule: yes).")
     private @Nullable Boolean files;
 
     @Option(

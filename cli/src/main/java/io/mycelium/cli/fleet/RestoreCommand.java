@@ -1,6 +1,7 @@
 package io.mycelium.cli.fleet;
 
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.journal.StoppedNodes;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.OperatorWords;
@@ -8,6 +9,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.machine.backup.JournalRestore;
+import io.mycelium.machine.backup.NewestBackup;
 import io.mycelium.machine.backup.RestoreTarget;
 import io.mycelium.machine.backup.SharedRestore;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -15,8 +17,10 @@ import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.persistence.JournalLocation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +38,18 @@ public final class RestoreCommand extends FleetCommand {
   private static final String REPEATED_WORK =
       "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
   private static final String UNDONE_REVOCATIONS =
-      "; revocations and erasures since the backup are undone, so repeat them before you let clients in";
+      "; revocations and erasures since the backup are undone, so repeat them";
   private static final String NEW_CHECKPOINTS =
       "; this machine's earlier checkpoints are not restored, so 'audit verify' shows a change before now only by the checkpoints of other members, an earlier export or a witness";
   private static final String ONE_COPY =
-      "; never run it beside the original, since it runs the same schedules and posts to the same webhooks";
+      "; never run it beside the original, since it runs the same tasks and services";
   private static final String RETURNING_WORKERS =
       "; any worker that has left or was removed since the backup can return, so remove it again with 'mycelium node remove'; one that has seen later releases needs 'mycelium journal accept-restore'";
 
-  @Parameters(paramLabel = "FILE", description = "A file written by 'backup' or 'backup-schedule'.")
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "A file written by 'backup' or 'backup-schedule', or a folder with the backups of one machine, of which the newest is taken.")
   private Path file = Path.of("");
 
   @Option(
@@ -83,10 +90,21 @@ public final class RestoreCommand extends FleetCommand {
       throw usage(
           "--check takes only FILE, --journal, --work-dir and --allow-missing, and --work-dir needs --check");
     }
+    if (Files.isDirectory(file)) {
+      file = newestIn(file.toAbsolutePath().normalize());
+      note("the newest backup is " + file);
+    }
     if (check) {
       return check(file.toAbsolutePath().normalize());
     }
     return report(fleet.data(), "restored ", withProgress("restore: ", this::restore));
+  }
+
+  /** Each machine's backup has the whole journal. */
+  private Path newestIn(Path folder) {
+    return journalOnly
+        ? NewestBackup.ofFleet(folder, DirectoryAccess.open(fleet.data()).fleet())
+        : NewestBackup.ofOneMachine(folder);
   }
 
   private int check(Path backup) {
@@ -185,6 +203,7 @@ public final class RestoreCommand extends FleetCommand {
   private static String consequences(Path data) {
     return REPEATED_WORK
         + UNDONE_REVOCATIONS
+        + RestoreHold.NOTICE
         + NEW_CHECKPOINTS
         + (Machine.of(data).isPresent() ? RETURNING_WORKERS : "");
   }

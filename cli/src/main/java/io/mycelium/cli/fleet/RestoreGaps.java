@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds the keys, releases and files that a journal needs and a restored directory lacks. */
@@ -209,7 +210,7 @@ final class RestoreGaps {
     JournalReader journal = store.reader();
     SealedFiles files = SealedFiles.in(LocalLog.sealedFolders(fleet, journal));
     SealLog.State seals = new SealLog(journal).current();
-    Set<String> ignored = ignoredProblems();
+    Predicate<String> isGivenUp = givenUp(fleet, journal);
     List<String> missing = new ArrayList<>();
     List<String> outside = new ArrayList<>();
     List<String> unfreed = new ArrayList<>();
@@ -224,7 +225,7 @@ final class RestoreGaps {
             .ifPresent(path -> outside.add(String.valueOf(path.getParent())));
       } else if (isLater && seal.lastIndex() > seals.freedIndex()) {
         unfreed.add(seal.name());
-      } else if (ignored.contains(ProblemSettings.lossOf(seal.name()))) {
+      } else if (isGivenUp.test(seal.name())) {
         givenUp.add(seal.name());
       } else {
         missing.add(seal.name());
@@ -246,10 +247,11 @@ final class RestoreGaps {
     }
   }
 
-  private Set<String> ignoredProblems() {
+  /** Tells by its name whether the operator has given up a sealed file. */
+  static Predicate<String> givenUp(FleetDirectory fleet, JournalReader journal) {
     Config own = OperatorFile.read(fleet.root().resolve(FleetDirectory.OPERATOR_FILE));
     Set<String> ignored = new HashSet<>(ProblemSettings.from(own).ignore());
-    new SettingLog(store.reader())
+    new SettingLog(journal)
         .latest()
         .values()
         .forEach(
@@ -258,7 +260,7 @@ final class RestoreGaps {
                 ignored.addAll(ProblemSettings.from(LiveKeys.with(own, id.key(), value)).ignore());
               }
             });
-    return ignored;
+    return name -> ignored.contains(ProblemSettings.lossOf(name));
   }
 
   private void add(List<String> names, String kind, String remedy, boolean failsCheck) {

@@ -11,6 +11,7 @@ import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMove;
 import io.mycelium.machine.journal.JournalReturn;
 import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalStore;
@@ -107,15 +108,22 @@ public final class AcceptRestoreCommand extends FleetCommand {
             "%s. To go back to %s, stop all members and add --reopen"
                 .formatted(moved.get(), location));
       }
+      RestoreHold hold = new RestoreHold(store.records());
+      // INVARIANT: before the records go, since nodes may then start.
+      if (moved.isPresent() || JournalLoss.isRolledBack(here, store.records())) {
+        hold.begin();
+      }
       JournalLoss.accept(store.records());
+      String held = hold.isHeld() ? RestoreHold.NOTICE : "";
       if (moved.isEmpty()) {
-        return "";
+        return held;
       }
       JournalLocation used = JournalSetup.current(here.root()).orElse(location);
-      return "; on each other member, run 'mycelium journal accept-restore --journal %s'%s"
-          .formatted(
-              JournalLocation.quoted(location),
-              new JournalReturn(here, location, used).reopen(store.records()));
+      return held
+          + "; on each other member, run 'mycelium journal accept-restore --journal %s'%s"
+              .formatted(
+                  JournalLocation.quoted(location),
+                  new JournalReturn(here, location, used).reopen(store.records()));
     } catch (JournalUnavailableException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
     description = "Manages the store of the fleet's event log.",
     subcommands = {
       AcceptRestoreCommand.class,
+      EndHoldCommand.class,
       JournalArchiveCommand.class,
       JournalInitCommand.class,
       JournalMigrateCommand.class,

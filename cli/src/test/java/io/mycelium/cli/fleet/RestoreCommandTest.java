@@ -24,8 +24,10 @@ import io.mycelium.distribution.trust.GroupKey;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.machine.backup.FleetBackup;
+import io.mycelium.machine.backup.NewestBackup;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.machine.source.FleetSource;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -107,6 +109,74 @@ final class RestoreCommandTest {
   @Test
   void restore_saysThatEarlierCheckpointsAreGone(@TempDir Path temp) {
     assertThat(restored(found(temp), temp.resolve("new"))).contains("checkpoints", "audit verify");
+  }
+
+  @Test
+  void restore_holdsTheFleet_untilItsOwnerEndsThat(@TempDir Path temp) {
+    FleetDirectory fleet = found(temp);
+    Path target = temp.resolve("new");
+
+    assertThat(restored(fleet, target)).contains(RestoreHold.COMMAND);
+
+    assertThat(run(0, "journal", "end-hold", "--data", fleet.root().toString()))
+        .contains("not held");
+    assertThat(run(0, "journal", "end-hold", "--data", target.toString())).contains("has ended");
+    assertThat(run(0, "journal", "end-hold", "--data", target.toString())).contains("not held");
+    var _ = restored(FleetDirectory.open(target).orElseThrow(), temp.resolve("again"));
+    assertThat(run(0, "journal", "end-hold", "--data", temp + "/again")).contains("has ended");
+  }
+
+  @Test
+  void backups_haveTheStoredFilesByDefault_andExitWithOneIfTheyLackAny(@TempDir Path temp)
+      throws IOException {
+    FleetDirectory fleet = found(temp);
+    String data = fleet.root().toString();
+    String hex = Digest.of(new byte[1]).hex();
+    Path group =
+        Files.createDirectories(fleet.node("node-1").resolve("files/" + hex.substring(0, 2)));
+    Files.write(group.resolve(hex), new byte[1]);
+    String folder = Files.createDirectory(temp.resolve("folder")).toString();
+
+    run(0, "backup", temp + "/whole.backup", "--data", data);
+    run(0, "backup-schedule", "set", folder, "--data", data);
+    for (String backup : List.of(temp + "/whole.backup", folder)) {
+      assertThat(run(0, "restore", "--check", backup)).contains("1 copies of stored files");
+    }
+
+    Files.write(group.resolve(hex.substring(0, 2) + "0".repeat(62)), new byte[1]);
+    assertThat(run(1, "backup", temp + "/lacking.backup", "--data", data))
+        .contains("1 damaged files", "is incomplete");
+    assertThat(temp.resolve("lacking.backup")).exists();
+    run(0, "backup", temp + "/bare.backup", "--no-files", "--data", data);
+    assertThat(run(1, "backup-schedule", "run", "--data", data)).contains("is incomplete");
+    assertThat(run(1, "restore", "--check", folder)).contains("000002-", "lacks files");
+  }
+
+  @Test
+  void restore_ofAFolder_takesTheNewest_butNeverChoosesAMachineOrAnOlderBackup(@TempDir Path temp)
+      throws IOException {
+    FleetDirectory own = found(temp.resolve("own"));
+    FleetDirectory other = found(temp.resolve("other"));
+    Path folder = Files.createDirectory(temp.resolve("folder"));
+    assertThat(run(1, "restore", "--check", folder.toString())).contains("*.backup");
+    FleetBackup.ofStopped(own.root(), folder.resolve("z.backup"), _ -> {});
+    Path newest = folder.resolve("a.backup");
+    FleetBackup.ofStopped(own.root(), newest, _ -> {});
+    assertThat(run(0, "restore", folder.toString(), "--data", temp + "/new"))
+        .contains("the newest backup is " + newest);
+
+    Path foreign = Files.createDirectory(folder.resolve("zz")).resolve("other.backup");
+    FleetBackup.ofStopped(other.root(), foreign, _ -> {});
+    assertThat(run(1, "restore", folder.toString(), "--data", temp + "/none"))
+        .contains("2 machines", newest.toString(), foreign.toString())
+        .doesNotContain("z.backup");
+    assertThat(temp.resolve("none")).doesNotExist();
+    assertThat(NewestBackup.ofFleet(folder, own.fleet())).isEqualTo(newest);
+
+    Files.delete(foreign);
+    Files.writeString(newest, "cut off");
+    assertThat(run(1, "restore", "--check", folder.toString()))
+        .contains(newest + " may be the newest");
   }
 
   private static String restored(FleetDirectory fleet, Path target) {

@@ -13,6 +13,8 @@ public enum ProblemCode {
   JOURNAL_DOWN,
   /** The event log does not extend what a member has signed. */
   AUDIT_ALARM,
+  /** Schedules, webhooks and tokens wait after a restore. */
+  RESTORE_HELD,
   /** A node is lost or unreachable. */
   NODE_DOWN,
   /** A node runs, but takes no tasks. */
@@ -55,7 +57,7 @@ public enum ProblemCode {
   BACKUP_FAILING,
   /** The last backup is old, or there is none. */
   BACKUP_OLD,
-  /** The last backup of a machine lacks files that it should have. */
+  /** The last backup of a machine lacks files that it should have, or a resident's state. */
   BACKUP_INCOMPLETE,
   /** The replacement of a key has not ended. */
   REPLACEMENT_UNFINISHED,

@@ -6,7 +6,9 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +37,7 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
   /** The version of a backup with shared files, and the newest that this program reads. */
   static final int FORMAT = 2;
 
-  /** The version of a backup that needs no other file. */
+  /** The version of a backup without a list of shared files. */
   static final int SINGLE_FILE = 1;
 
   /** The name of this index's entry. */
@@ -144,6 +146,16 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
                 "; with the files of %s on %s"
                     .formatted(each.getKey(), String.join(", ", each.getValue())))
         .collect(Collectors.joining());
+  }
+
+  /** The first of the machine's nodes by name; empty if it has none. */
+  String firstNode() {
+    return entries.stream()
+        .map(entry -> Path.of(entry.name()))
+        .filter(name -> name.startsWith("nodes") && name.getNameCount() > 2)
+        .map(name -> name.getName(1).toString())
+        .min(Comparator.naturalOrder())
+        .orElse("");
   }
 
   long bytes() {

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
@@ -68,6 +69,21 @@ public record BackupFolder(Path path, String fleet) {
         .toList();
   }
 
+  /** Whether a backup has been written without files that it should have. */
+  static boolean isIncomplete(Path file) {
+    return file.toString().endsWith(INCOMPLETE + ".backup");
+  }
+
+  /** The backups that may be the newest: the last numbered one, and all with names of their own. */
+  List<Path> candidates() {
+    return Stream.concat(
+            backups().stream().limit(1),
+            ComponentArchives.list(path).stream()
+                .filter(file -> file.toString().endsWith(".backup") && Files.isRegularFile(file))
+                .filter(file -> number(file) == 0 && !file.equals(unverified())))
+        .toList();
+  }
+
   private static long number(Path file) {
     Matcher name = NUMBERED.matcher(String.valueOf(file.getFileName()));
     return name.matches() ? Long.parseLong(name.group(1)) : 0;
@@ -107,7 +123,7 @@ public record BackupFolder(Path path, String fleet) {
     for (Path file : backups()) {
       Optional<String> of = fleetOf(file);
       boolean good = of.filter(fleet::equals).isPresent();
-      boolean complete = good && !file.toString().endsWith(INCOMPLETE + ".backup");
+      boolean complete = good && !isIncomplete(file);
       boolean forKeys = String.valueOf(file.getFileName()).contains(FOR_KEYS);
       boolean isRecent = kept < keep && (!forKeys || keptForKeys < keep);
       if (isRecent || (complete && !hasComplete)) {

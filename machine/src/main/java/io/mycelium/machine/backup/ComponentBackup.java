@@ -99,7 +99,7 @@ public final class ComponentBackup implements Closeable {
   }
 
   /** Whether each component that offers its files has provided them. */
-  boolean hasAll() {
+  public boolean hasAll() {
     return unsaved.isEmpty();
   }
 
@@ -168,7 +168,18 @@ public final class ComponentBackup implements Closeable {
     }
   }
 
-  private static boolean hasFiles(Path data) {
+  /** Whether a component's data directory has files that it offers to no backup. */
+  public static boolean withholdsFiles(Path data) {
+    return !new DataFolder(data, BACKUP).exists()
+        && !new DataFolder(data, RESTORED).exists()
+        && hasFiles(data);
+  }
+
+  /** Whether a folder exists, and has a file at any depth. */
+  public static boolean hasFiles(Path data) {
+    if (!Files.isDirectory(data)) {
+      return false;
+    }
     try (Stream<Path> all = Files.walk(data.toRealPath())) {
       return all.anyMatch(ComponentArchives::isFile);
     } catch (IOException | UncheckedIOException _) {

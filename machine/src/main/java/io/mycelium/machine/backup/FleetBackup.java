@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.DirectoryOwner;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes everything needed to restore a fleet into one file: its identity, its journal, its
- * bundles, and the files that {@link ComponentBackup} has collected. The file is as secret as the
- * fleet directory.
+ * bundles, its stored files, and the files that {@link ComponentBackup} has collected. The file is
+ * as secret as the fleet directory.
  */
 public final class FleetBackup {
   private static final InstantSource CLOCK = InstantSource.system();
@@ -66,6 +67,12 @@ public final class FleetBackup {
 
   /** Backs up a fleet whose warden does not run; none can start meanwhile. */
   public static String ofStopped(Path root, Path target, Consumer<String> progress) {
+    return ofStopped(root, target, true, progress);
+  }
+
+  /** The same with a choice of the stored files. */
+  public static String ofStopped(
+      Path root, Path target, boolean storedFiles, Consumer<String> progress) {
     FleetDirectory fleet =
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
@@ -75,7 +82,11 @@ public final class FleetBackup {
       DirectoryOwner.refuseForeignLinks(fleet.root(), ComponentArchives.list(fleet.journal()));
       try {
         return write(
-            fleet, file -> ServedJournal.backupStopped(fleet, file, progress), target, progress);
+            fleet,
+            file -> ServedJournal.backupStopped(fleet, file, progress),
+            target,
+            storedFiles,
+            progress);
       } finally {
         DirectoryOwner.handOver(
             fleet.root(),
@@ -92,7 +103,11 @@ public final class FleetBackup {
    * @return a description of the backup's content
    */
   public static synchronized String write(
-      FleetDirectory fleet, JournalCopy journal, Path target, Consumer<String> progress) {
+      FleetDirectory fleet,
+      JournalCopy journal,
+      Path target,
+      boolean storedFiles,
+      Consumer<String> progress) {
     create(target);
     // Beside the journal, where there is room for it and nobody else can read.
     Path copy = fleet.root().resolve("backup.unfinished");
@@ -102,7 +117,10 @@ public final class FleetBackup {
       progress.accept("copying the journal");
       journal.to(copy);
       String written =
-          describe(fleet, new FleetBackup(fleet, progress).assemble(copy, null, target), target);
+          describe(
+              fleet,
+              new FleetBackup(fleet, progress).assemble(copy, null, storedFiles, target),
+              target);
       complete = true;
       LastBackup.record(fleet.root(), CLOCK.instant(), target);
       return written;
@@ -144,11 +162,11 @@ public final class FleetBackup {
       FleetDirectory fleet, Path journal, Content list, Path target, Consumer<String> progress)
       throws IOException {
     create(target);
-    return new FleetBackup(fleet, progress).assemble(journal, list, target);
+    return new FleetBackup(fleet, progress).assemble(journal, list, false, target);
   }
 
-  private BackupContents assemble(Path journal, @Nullable Content shared, Path target)
-      throws IOException {
+  private BackupContents assemble(
+      Path journal, @Nullable Content shared, boolean packsFiles, Path target) throws IOException {
     String createdAt = CLOCK.instant().toString();
     BackupContents contents;
     try (OutputStream bytes =
@@ -172,9 +190,15 @@ public final class FleetBackup {
           add(zip, name(fleet, file), file);
         }
       }
+      if (packsFiles) {
+        byte[] list =
+            new PackedFiles(fleet, zip, target, new BackupRoom(FreeSpace.ofFileSystem()))
+                .write(progress);
+        add(zip, SharedEntry.LIST, out -> out.write(list));
+      }
       contents =
           new BackupContents(
-              shared == null ? BackupContents.SINGLE_FILE : BackupContents.FORMAT,
+              shared == null && !packsFiles ? BackupContents.SINGLE_FILE : BackupContents.FORMAT,
               FleetDirectory.LAYOUT,
               fleet.fleet(),
               createdAt,

@@ -5,12 +5,17 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.machine.journal.RestoreHold;
+import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.h2.server.JournalServer;
+import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -92,8 +97,10 @@ public final class FleetRestore {
       BackupContents contents = contents(zip);
       Path staging = target.newStaging();
       String restored = new FleetRestore(staging, progress).fill(zip, contents);
-      String files =
-          shared.apply(SharedFolder.in(backup.toRealPath().resolveSibling("")), staging, progress);
+      String files;
+      try (FileSystem content = FileSystems.newFileSystem(backup)) {
+        files = shared.apply(SharedFolder.of(backup, content), staging, progress);
+      }
       LastBackup.record(staging, Instant.parse(contents.createdAt()), backup);
       target.moveIn(staging);
       return new Restored(restored, BackupContents.components(contents.entries()), files);
@@ -102,10 +109,14 @@ public final class FleetRestore {
     }
   }
 
-  private static ZipFile open(Path backup) throws IOException {
-    if (Files.isDirectory(backup)) {
-      throw new WardenException("it is a folder; name one of the files *.backup in or below it");
+  /** The checked index of a backup. */
+  static BackupContents contents(Path backup) throws IOException {
+    try (ZipFile zip = open(backup)) {
+      return contents(zip);
     }
+  }
+
+  private static ZipFile open(Path backup) throws IOException {
     if (!Files.isRegularFile(backup)) {
       throw new WardenException("there is no such file");
     }
@@ -139,6 +150,10 @@ public final class FleetRestore {
     Path journal = staging.resolve(BackupContents.JOURNAL);
     JournalServer.restore(journal, staging.resolve("journal"));
     Files.delete(journal);
+    try (JournalServer server = JournalServer.start(staging.resolve("journal"), 0);
+        JournalStore store = JournalStores.open(server.connectionFile())) {
+      new RestoreHold(store.records()).begin();
+    }
     PrivateFiles.createDirectories(staging.resolve(BackupContents.SOURCE));
     FleetDirectory fleet =
         FleetDirectory.open(staging)

@@ -55,8 +55,16 @@ public final class ScheduledBackup {
    * @param holds a description of its content
    * @param leftOut the files of components, and the sealed files, that it leaves out
    * @param lacks the other files that it should have and has not
+   * @param complete whether it has all files that it should have, apart from {@code absentSealed}
+   * @param absentSealed the sealed files that this machine lacks
    */
-  public record Taken(Path file, String holds, List<String> leftOut, List<String> lacks) {}
+  public record Taken(
+      Path file,
+      String holds,
+      List<String> leftOut,
+      List<String> lacks,
+      boolean complete,
+      List<Path> absentSealed) {}
 
   ScheduledBackup(FleetDirectory fleet, BackupPlan plan, Ports ports) {
     this.fleet = fleet;
@@ -144,13 +152,19 @@ public final class ScheduledBackup {
     // Decided at the end, because this backup also serves a due time that has passed meanwhile.
     boolean forKeys =
         !runs.isDue(plan, ports.clock().instant()) && !SavedFiles.unsavedKeys(fleet).isEmpty();
-    Path file = folder.commit(time, forKeys, lacks.isEmpty() && components.hasAll());
+    boolean complete = lacks.isEmpty() && components.hasAll();
+    Path file = folder.commit(time, forKeys, complete);
     // These files are in the backup, so no older one has to stay for them.
     shared.vanishedFiles().ifPresent(lacks::add);
     LastBackup.record(fleet.root(), time, file);
     components.recordUnsaved();
     return new Taken(
-        file, FleetBackup.describe(fleet, contents, file) + shared.summary(), leftOut, lacks);
+        file,
+        FleetBackup.describe(fleet, contents, file) + shared.summary(),
+        leftOut,
+        lacks,
+        complete,
+        shared.elsewhere());
   }
 
   private static long bytes(Collection<Path> files) {

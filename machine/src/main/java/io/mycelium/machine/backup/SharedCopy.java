@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -99,20 +100,37 @@ final class SharedCopy {
     shared.force();
   }
 
-  private void addStored(OutputStream list) throws IOException {
-    VanishedFiles vanished = new VanishedFiles(fleet);
+  /** Receives a stored file with the digest that its name claims. */
+  @FunctionalInterface
+  interface StoredVisitor {
+    void visit(Path file, Digest digest) throws IOException;
+  }
+
+  /** Visits the stored files of this machine's nodes. */
+  static void forEachStored(FleetDirectory fleet, StoredVisitor visitor) throws IOException {
     for (String node : fleet.nodeNames()) {
       Path files = new NodeFolders(fleet.node(node)).files();
       for (int group = 0; group < FileFolder.GROUPS; group++) {
         for (Path file :
             ComponentArchives.list(files.resolve(HexFormat.of().toHexDigits((byte) group)))) {
           String name = String.valueOf(file.getFileName());
-          if (DIGEST.matcher(name).matches() && add(file, new Digest(name), list)) {
-            vanished.found(new Digest(name));
+          if (DIGEST.matcher(name).matches()) {
+            visitor.visit(file, new Digest(name));
           }
         }
       }
     }
+  }
+
+  private void addStored(OutputStream list) throws IOException {
+    VanishedFiles vanished = new VanishedFiles(fleet);
+    forEachStored(
+        fleet,
+        (file, digest) -> {
+          if (add(file, digest, list)) {
+            vanished.found(digest);
+          }
+        });
     for (Path last : folder.backups().stream().limit(1).toList()) {
       vanished.forEach(
           last,
@@ -263,7 +281,7 @@ final class SharedCopy {
         .toList();
   }
 
-  private static boolean holds(Path file, Digest digest) throws IOException {
+  static boolean holds(Path file, Digest digest) throws IOException {
     return Files.isRegularFile(file)
         && SharedFolder.copy(file, OutputStream.nullOutputStream()).equals(digest);
   }
@@ -276,7 +294,7 @@ final class SharedCopy {
   List<String> omissions() {
     List<String> omissions = new ArrayList<>();
     if (!lost.isEmpty()) {
-      omissions.add("%d damaged files, such as %s".formatted(lost.size(), lost.getFirst()));
+      omissions.add(damage(lost));
     }
     if (!replaced.isEmpty()) {
       Map.Entry<Path, Path> first = replaced.firstEntry();
@@ -285,6 +303,15 @@ final class SharedCopy {
               .formatted(replaced.size(), first.getKey(), first.getValue()));
     }
     return omissions;
+  }
+
+  static String damage(Collection<Path> files) {
+    return "%d damaged files, such as %s".formatted(files.size(), files.iterator().next());
+  }
+
+  /** The sealed files that this machine does not have yet, or no longer. */
+  List<Path> elsewhere() {
+    return List.copyOf(elsewhere);
   }
 
   /** The report of the stored files that only the backups still have for this machine. */

@@ -5,6 +5,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * for all of them, as {@code XX/DIGEST}. A file has its name only when it is whole and on disk.
  */
 record SharedFolder(Path root) {
+  static final String FOLDER = "shared";
+
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{2})/\\1[0-9a-f]{62}");
   private static final int KEY_DIGITS = 16;
 
@@ -34,7 +37,13 @@ record SharedFolder(Path root) {
 
   /** The folder that belongs to the backups in a folder. */
   static SharedFolder in(Path folder) {
-    return new SharedFolder(folder.resolve("shared"));
+    return new SharedFolder(folder.resolve(FOLDER));
+  }
+
+  /** The folder inside of a backup, if it has one, and else the one beside it. */
+  static SharedFolder of(Path backup, FileSystem content) throws IOException {
+    SharedFolder inside = in(content.getPath("/"));
+    return Files.isDirectory(inside.root) ? inside : in(backup.toRealPath().resolveSibling(""));
   }
 
   Path path(Digest digest) {

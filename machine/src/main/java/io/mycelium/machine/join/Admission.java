@@ -15,6 +15,7 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.SharedRecords;
@@ -45,6 +46,7 @@ public final class Admission {
   private final NodeAddress address;
   private final Roster roster;
   private final JoinTokens tokens;
+  private final RestoreHold hold;
   private final InstantSource clock;
   private final SecureRandom random = new SecureRandom();
   private final RateLimit failures;
@@ -64,6 +66,7 @@ public final class Admission {
     this.address = address;
     this.roster = roster;
     this.tokens = new JoinTokens(store, clock);
+    this.hold = new RestoreHold(store);
     this.clock = clock;
     LongSupplier nanos = System::nanoTime;
     this.failures = new RateLimit(10, Duration.ofSeconds(3), nanos);
@@ -319,9 +322,10 @@ public final class Admission {
    */
   private JoinTokens.Entry token(String secret, String node) {
     boolean reads = failures.isOpen();
+    JoinTokens.Entry token;
     try {
-      return JoinTokens.usable(
-          reads ? tokens.named(secret) : lastRead, secret, node, clock.instant());
+      token =
+          JoinTokens.usable(reads ? tokens.named(secret) : lastRead, secret, node, clock.instant());
     } catch (ApiException refused) {
       if (reads) {
         lastRead = tokens.all();
@@ -330,6 +334,10 @@ public final class Admission {
       LOG.warn("refused a machine: {}", refused.getMessage());
       throw refused;
     }
+    if (hold.isHeld()) {
+      throw RestoreHold.refusal();
+    }
+    return token;
   }
 
   private static void requireCapacity(RateLimit limit) {

@@ -1,5 +1,6 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.persistence.SharedRecords;
 import java.util.Optional;
 
@@ -23,6 +24,16 @@ public final class JournalLoss {
     return Optional.of(records.get(JournalMove.KIND, NAME))
         .filter(index -> !index.isEmpty())
         .map(index -> describe(index, "another member"));
+  }
+
+  /**
+   * Whether the store that a machine accepts has lost events by itself. One that was filled from a
+   * backup or by a migration lists no member until that has started on it.
+   */
+  public static boolean isRolledBack(FleetDirectory machine, SharedRecords records) {
+    return refusal(records).isPresent()
+        || (JournalSetup.hasRun(machine)
+            && RecordCopies.listsMember(records, machine.nodeIds().values()));
   }
 
   /** Lets nodes run on this store again, unless they have seen a lost event themselves. */

@@ -6,6 +6,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.persistence.SharedRecords;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,9 +15,9 @@ import java.util.stream.Stream;
 
 /**
  * Copies the shared records that move with a journal: the join tokens, the keys of erasable tasks,
- * the versions in use, the roster's workers and the departed ones. Members stay behind, because a
- * member finds out that its journal was restored by missing its own entry. Only their ids and names
- * move, under another kind.
+ * the versions in use, the hold after a restore, the roster's workers and the departed ones.
+ * Members stay behind, because a member finds out that its journal was restored by missing its own
+ * entry. Only their ids and names move, under another kind.
  */
 public final class RecordCopies {
   /** The kind of the records of join tokens. */
@@ -73,7 +74,7 @@ public final class RecordCopies {
     copy(source.all(JOIN_TOKENS), target, JOIN_TOKENS);
     copy(workers, target, ROSTER);
     copy(members(source), target, EARLIER_MEMBERS);
-    Stream.of(List.of(DEPARTED, OUTAGES, OldestVersion.KIND), KEYS, UPLOADS)
+    Stream.of(List.of(DEPARTED, OUTAGES, OldestVersion.KIND, RestoreHold.KIND), KEYS, UPLOADS)
         .flatMap(List::stream)
         .forEach(kind -> copy(source.all(kind), target, kind));
   }
@@ -98,6 +99,14 @@ public final class RecordCopies {
       }
     }
     return members;
+  }
+
+  /** Whether the roster has one of these nodes as a member, which a new copy never does. */
+  static boolean listsMember(SharedRecords store, Collection<String> ids) {
+    return store.all(ROSTER).values().stream()
+        .map(RecordCopies::entry)
+        .anyMatch(
+            node -> !node.path("worker").asBoolean() && ids.contains(node.path("id").asText()));
   }
 
   private static void copy(Map<String, String> records, SharedRecords target, String kind) {

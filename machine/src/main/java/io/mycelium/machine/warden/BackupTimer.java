@@ -44,6 +44,9 @@ final class BackupTimer implements AutoCloseable {
   private Instant failedAt = Instant.EPOCH;
   private long failures;
 
+  /** The end of the last backup before the running one. */
+  private long endedBeforeMs;
+
   /** A timer that takes a backup by running this command. */
   BackupTimer(Path root, InstantSource clock, List<String> command) {
     this.root = root;
@@ -74,6 +77,7 @@ final class BackupTimer implements AutoCloseable {
         running = null;
         ended(last.exitValue());
       } else if (last == null && !timer.isShutdown() && isDue(clock.instant())) {
+        endedBeforeMs = lastEndMs();
         running = launch();
       }
     } catch (IOException | RuntimeException e) {
@@ -119,8 +123,13 @@ final class BackupTimer implements AutoCloseable {
     return process;
   }
 
+  private long lastEndMs() {
+    return BackupRuns.read(root).map(BackupRuns::endedMs).orElse(0L);
+  }
+
   private void ended(int code) {
-    if (code == 0) {
+    // An incomplete backup exits with 1, but was taken, and has recorded its gaps.
+    if (code == 0 || lastEndMs() != endedBeforeMs) {
       failures = 0;
       return;
     }

@@ -151,8 +151,9 @@ public final class WardenProgram {
               settings.ports(),
               journal.connectionFile(),
               HexFormat.of().formatHex(secret),
-              (file, progress) ->
-                  FleetBackup.write(fleet, copy -> journal.backup(copy, progress), file, progress),
+              (file, storedFiles, progress) ->
+                  FleetBackup.write(
+                      fleet, copy -> journal.backup(copy, progress), file, storedFiles, progress),
               progress ->
                   ScheduledBackup.copyJournal(fleet, copy -> journal.backup(copy, progress)),
               new NodeRenewal(fleet, CLOCK, random)::renew,

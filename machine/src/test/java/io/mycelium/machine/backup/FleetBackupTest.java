@@ -95,6 +95,42 @@ final class FleetBackupTest {
     assertThat(restored.nodeIds()).hasSize(3);
   }
 
+  private Path store(String node, String name, String content) throws IOException {
+    String hex = Digest.of(name.getBytes(StandardCharsets.UTF_8)).hex();
+    Path group = Files.createDirectories(fleet.node(node).resolve("files/" + hex.substring(0, 2)));
+    return Files.setLastModifiedTime(
+        Files.writeString(group.resolve(hex), content), FileTime.fromMillis(1_700_000_000_123L));
+  }
+
+  @Test
+  void backup_hasTheStoredFilesWithTheirTimes_andNamesOneWithoutAnIntactCopy() throws IOException {
+    List<Path> intact =
+        List.of(
+            store("node-1", "both", "both"),
+            store("node-2", "both", "both"),
+            store("node-2", "one", "one"));
+    var _ = store("node-1", "one", "damaged");
+    Path lost = store("node-1", "lost", "damaged");
+    takeBackup();
+
+    assertThat(FleetRestore.into(backup, target, _ -> {})).contains("3 copies of stored files");
+
+    for (Path file : intact) {
+      Path restored = target.resolve(fleet.root().relativize(file));
+      assertThat(restored).hasSameBinaryContentAs(file);
+      assertThat(Files.getLastModifiedTime(restored)).isEqualTo(Files.getLastModifiedTime(file));
+    }
+    assertThat(PackedFiles.omission(backup)).contains("1 damaged files, such as " + lost);
+  }
+
+  @Test
+  void backup_toldToLeaveTheStoredFilesOut_hasNone() throws IOException {
+    var _ = store("node-1", "one", "one");
+    FleetBackup.ofStopped(fleet.root(), backup, false, _ -> {});
+
+    assertThat(FleetRestore.into(backup, target, _ -> {})).contains("without the inputs");
+  }
+
   @Test
   void restore_leavesNothingThatOthersMayRead() throws IOException {
     takeBackup();
@@ -218,7 +254,7 @@ final class FleetBackupTest {
     assertRefused("layout 2", "up to 2 and 1");
     Files.delete(backup);
     takeBackup();
-    change("\"format\":1", "\"format\":7");
+    change("\"format\":2", "\"format\":7");
     assertRefused("format 7");
   }
 

@@ -37,7 +37,7 @@ final class SavedFilesTest {
   private void backUp(String name) {
     var _ =
         FleetBackup.write(
-            fleet, to -> PrivateFiles.write(to, "a journal"), temp.resolve(name), _ -> {});
+            fleet, to -> PrivateFiles.write(to, "a journal"), temp.resolve(name), true, _ -> {});
   }
 
   private Path write(String name, String text) throws IOException {

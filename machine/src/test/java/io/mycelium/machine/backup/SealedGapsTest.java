@@ -63,7 +63,7 @@ final class SealedGapsTest {
   private static SealedGaps backUp(FleetDirectory fleet, Path file) throws IOException {
     var _ =
         FleetBackup.write(
-            fleet, journal -> PrivateFiles.write(journal, "a journal"), file, _ -> {});
+            fleet, journal -> PrivateFiles.write(journal, "a journal"), file, true, _ -> {});
     return SealedGaps.of(
         fleet,
         file,

@@ -54,6 +54,20 @@ final class BackupTimerTest {
   }
 
   @Test
+  void backup_thatIsTakenButIncomplete_isNoFailure(@TempDir Path after) {
+    BackupRuns runs = BackupRuns.read(root).orElseThrow();
+    new BackupRuns(runs.owner(), now.toEpochMilli(), "", "a file").write(after);
+    List<String> command =
+        List.of("sh", "-c", "cp \"$0\"/* \"$1\"; exit 1", after.toString(), root.toString());
+    try (BackupTimer timer = new BackupTimer(root, () -> now, command)) {
+      assertThat(startsAfter(timer, 10)).isTrue();
+    }
+    assertThat(BackupRuns.read(root).orElseThrow())
+        .extracting(BackupRuns::failure, BackupRuns::lacks)
+        .containsExactly("", "a file");
+  }
+
+  @Test
   void backup_doesNotStartBesideAnother() {
     try (BackupTimer timer = new BackupTimer(root, () -> now, List.of("true"));
         BackupSchedule _ = BackupSchedule.open(FleetDirectory.open(root).orElseThrow())) {

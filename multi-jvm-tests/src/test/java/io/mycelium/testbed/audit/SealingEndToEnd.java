@@ -91,6 +91,7 @@ final class SealingEndToEnd {
     done("down");
     Files.move(fleet.directory(), fleet.work().resolve("lost"));
     done("restore WORK/backup");
+    done("journal end-hold");
     fleet.up();
     assertExplained(before);
     done("schedule trigger yearly");

@@ -112,7 +112,8 @@ final class PostgresFaultsEndToEnd {
       fleet.verbs().done("down");
       assertThat(fleet.verbs().refused("up", "--detach")).contains("has lost event");
       fleet.verbs().run("down");
-      fleet.verbs().done("journal", "accept-restore");
+      assertThat(fleet.verbs().done("journal", "accept-restore")).contains("journal end-hold");
+      fleet.verbs().done("journal", "end-hold");
       fleet.verbs().done("up", "--detach");
       assertThat(fleet.verbs().done("get", "tasks")).contains("kept").doesNotContain("lost-");
       fleet

@@ -82,6 +82,7 @@ final class RecoveryEndToEnd {
     done(2, "MYCELIUM_TOKEN=$(cat bob) " + SAMPLE);
     run("The only authority is lost");
     awaitHealthy(3);
+    assertThat(done(1, "mycelium get problems")).doesNotContain("restore-held");
     assertThat(done(1, "mycelium token list; mycelium audit verify")).contains("bob", "intact");
 
     journalIsLostUnderRunningNodes();

@@ -277,6 +277,7 @@ final class ContextEndToEnd {
     Files.move(fleet.directory(), fleet.work().resolve("before"));
 
     verbs.done("restore", backup);
+    verbs.done("journal", "end-hold");
     fleet.up();
 
     assertThat(run(one, "secret", "name=kept")).isEqualTo(PASSWORD);

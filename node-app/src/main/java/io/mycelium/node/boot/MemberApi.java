@@ -6,6 +6,7 @@ import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.PolicyGate;
@@ -20,6 +21,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.SealedHints;
 import io.mycelium.node.api.http.StartGate;
+import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.api.job.StepKeys;
 import io.mycelium.node.api.live.KindPorts;
 import io.mycelium.node.api.live.LiveFleet;
@@ -43,6 +45,8 @@ import io.mycelium.node.kubernetes.KubernetesWiring;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.notify.NotifyWiring;
+import io.mycelium.node.problem.ProblemBoard;
+import io.mycelium.node.problem.ResidentState;
 import io.mycelium.node.proof.FleetSboms;
 import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.proof.SharedTree;
@@ -54,6 +58,7 @@ import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingRoutes;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -74,6 +79,7 @@ final class MemberApi implements AutoCloseable {
   private final FleetSboms sboms;
   private final ProofWiring proof;
   private final DashboardWiring dashboard;
+  private final HoldWatch hold;
   private final ProblemWiring checks;
   private final LiveFleet fleet;
   private final RemoteWiring remote;
@@ -98,6 +104,11 @@ final class MemberApi implements AutoCloseable {
             context, sboms, features.agent.files().folder(), features.agent.files().fleet());
     this.dashboard = new DashboardWiring(context, proof, features.agent.files().fleet());
     this.checks = new ProblemWiring(context, roster, features, proof);
+    this.hold =
+        new HoldWatch(
+            new RestoreHold(SystemStore.of(context.system()).records()),
+            RestoreHold.marker(context.self().directory()));
+    checks.board().add("the hold after a restore", ProblemBoard.FRESH, hold::findings);
     NodeMetrics node =
         new NodeMetrics(context.system(), context.spores(), context.workers(), context.registry());
     this.fleet =
@@ -140,12 +151,15 @@ final class MemberApi implements AutoCloseable {
   /** Starts the features that have routes, and listens; {@code ofMachine} answers at once. */
   HttpApi listen(
       HttpSettings listeners, List<Route> ofMachine, Regions regions, FleetSettingStore settings) {
+    hold.refresh();
+    context.repeatBlocking("reading the hold after a restore", HoldWatch.EVERY, hold::refresh);
     SecurityWiring security = features.security;
     AgentAssembly agent = features.agent;
     features.ports.start(fleet.commands(), security.pastTasks(fleet.queries()));
     proof.startSealing(gate(), new StepKeys(context.journal(), KeyRecords.of(context)));
+    Tokens tokens = remote.tokens().gatedBy(hold::requireEnded);
     LoginRoutes login =
-        new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), remote.tokens());
+        new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), tokens);
     List<Route> routes = new ArrayList<>(named(dashboard.start(login, remote::call)));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files.routes());
@@ -171,7 +185,7 @@ final class MemberApi implements AutoCloseable {
     return ApiWiring.start(
         listeners,
         context.self().keptPort(),
-        remote.tokens().with(login),
+        tokens.with(login),
         OpenApi.serving(
             SealedHints.over(
                 new ComponentScope(
@@ -196,13 +210,14 @@ final class MemberApi implements AutoCloseable {
             regions,
             features.open,
             jobs,
-            features.address::whyTaken);
+            features.address::whyTaken,
+            hold::isHeld);
     StepPorts steps = new StepPorts(kinds);
     features.ports.serveSteps(steps::of);
     return Stream.of(
             named(ResourceTypes.start(kinds)),
             steps.routes(),
-            notices.start(jobs.ends(), jobs::schedulesOf, started),
+            notices.start(jobs.ends(), jobs::schedulesOf, started, hold::isHeld),
             FleetFileRoutes.over(
                 new LiveFleetFile(kinds, settings, notices.webhooks(), proof.log())))
         .flatMap(List::stream)
@@ -245,6 +260,8 @@ final class MemberApi implements AutoCloseable {
         dashboard.shared()::serve,
         MemberChecks.ROUTE,
         _ -> checks.serve(),
+        ResidentState.ROUTE,
+        request -> ResidentState.serve(context.folders(), false, request),
         LocalErasure.ROUTE,
         features.agent.erasure()::serve,
         NodeAuthority.ROUTE,

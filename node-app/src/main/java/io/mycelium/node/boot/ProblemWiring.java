@@ -34,9 +34,11 @@ import io.mycelium.node.problem.MemberFacts;
 import io.mycelium.node.problem.MemberProblems;
 import io.mycelium.node.problem.NodeProblems;
 import io.mycelium.node.problem.ProblemBoard;
+import io.mycelium.node.problem.ResidentState;
 import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.setting.SettingRules;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +48,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -55,6 +58,8 @@ import org.jspecify.annotations.Nullable;
 final class ProblemWiring {
   /** How often the list is made while nobody asks for it. */
   private static final Duration EVERY = Duration.ofSeconds(30);
+
+  private static final Duration STATE_LIMIT = Duration.ofSeconds(1);
 
   private final InstantSource clock = InstantSource.system();
   private final NodeContext context;
@@ -113,7 +118,9 @@ final class ProblemWiring {
                 Thread::startVirtualThread,
                 problem -> settings.get().ignores(problem)));
     FleetTokens tokens = new FleetTokens(context.self().directory().root());
-    new EntityChecks(context, clock).addTo(board, this::expected, tokens::all);
+    EntityChecks entities = new EntityChecks(context, clock);
+    entities.addTo(board, this::expected, tokens::all);
+    board.add("the state of residents", EVERY, () -> unsavedState(entities));
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
@@ -267,6 +274,25 @@ final class ProblemWiring {
     return Stream.concat(
             all.stream().flatMap(each -> Expiries.ofJoinToken(each, now).stream()),
             Caps.of("join-tokens", usable, JoinTokens.MAX_TOKENS, "join tokens", remedy).stream())
+        .toList();
+  }
+
+  private List<Finding> unsavedState(EntityChecks entities) {
+    if (settings.get().backupAge().isZero()) {
+      return List.of();
+    }
+    NodeRelay relay = NodeRelay.of(context);
+    Set<NodeId> reachable = relay.reachable();
+    return entities.describeResidents().stream()
+        .flatMap(
+            resident ->
+                ResidentState.of(
+                    resident,
+                    (node, question) ->
+                        reachable.contains(node)
+                            ? relay.call(node, question, STATE_LIMIT)
+                            : Optional.empty())
+                    .stream())
         .toList();
   }
 

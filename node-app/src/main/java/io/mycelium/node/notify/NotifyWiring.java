@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -67,9 +68,15 @@ public final class NotifyWiring {
     return sender.webhooks();
   }
 
-  /** Starts the rounds, which run while {@code started} is ready, and returns the routes. */
+  /**
+   * Starts the rounds, which run while {@code started} is ready and the fleet is not held after a
+   * restore, and returns the routes.
+   */
   public List<Route> start(
-      Notifier.Ends ends, Function<String, List<String>> schedulesOf, Supplier<Readiness> started) {
+      Notifier.Ends ends,
+      Function<String, List<String>> schedulesOf,
+      Supplier<Readiness> started,
+      BooleanSupplier held) {
     problems.include("webhooks", () -> webhooks().problems(sender.clock().instant()));
     long origin = System.nanoTime();
     Notifier notifier =
@@ -77,7 +84,7 @@ public final class NotifyWiring {
             log,
             sender,
             new Notifier.Sources(
-                this::isFirstReachable,
+                () -> !held.getAsBoolean() && isFirstReachable(),
                 () -> {
                   Problems.Listing listing = problems.current();
                   return new Notifier.Listed(listing.all(), listing.complete());

@@ -22,6 +22,7 @@ import io.mycelium.machine.join.JoinToken;
 import io.mycelium.machine.join.MemberAddresses;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.machine.journal.ServedJournal;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.NodeFolders;
@@ -133,6 +134,17 @@ final class WorkerJoinTest {
 
   private static FleetMember listed(String name, String id, String warden) {
     return new FleetMember(name, id, "", warden, false, false, true, "");
+  }
+
+  @Test
+  void join_afterARestore_waitsForTheEndOfTheHold() throws IOException {
+    JoinToken token = token(false, true);
+    new RestoreHold(store).begin();
+
+    assertThat(refusal(root -> join(root, token, true))).contains(RestoreHold.COMMAND);
+
+    assertThat(new RestoreHold(store).end()).isTrue();
+    assertThat(join(temp.resolve("worker"), token, true).name()).isEqualTo("worker-1");
   }
 
   @Test

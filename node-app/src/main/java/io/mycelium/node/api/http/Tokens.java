@@ -19,18 +19,21 @@ public final class Tokens {
   private final Runnable refresh;
   private final BrowserLogins logins;
   private final Supplier<Optional<ApiToken>> machine;
+  private final Runnable gate;
   private final Semaphore refreshing = new Semaphore(MAX_REFRESHING);
 
   /** Accepts the tokens that are known at the time of a request. */
   public Tokens(Supplier<List<ApiToken>> known) {
-    this(known, () -> {}, BrowserLogins.NONE, Optional::empty);
+    this(known, () -> {}, BrowserLogins.NONE, Optional::empty, () -> {});
   }
 
   private Tokens(
       Supplier<List<ApiToken>> known,
       Runnable refresh,
       BrowserLogins logins,
-      Supplier<Optional<ApiToken>> machine) {
+      Supplier<Optional<ApiToken>> machine,
+      Runnable gate) {
+    this.gate = gate;
     this.machine = machine;
     this.known = known;
     this.refresh = refresh;
@@ -39,23 +42,32 @@ public final class Tokens {
 
   /** The same tokens, refreshed before an unknown one is refused; {@code action} may block. */
   public Tokens refreshedBy(Runnable action) {
-    return new Tokens(known, action, logins, machine);
+    return new Tokens(known, action, logins, machine, gate);
   }
 
   /** The same tokens, except for these. */
   public Tokens without(Predicate<ApiToken> revoked) {
     return new Tokens(
-        () -> known.get().stream().filter(revoked.negate()).toList(), refresh, logins, machine);
+        () -> known.get().stream().filter(revoked.negate()).toList(),
+        refresh,
+        logins,
+        machine,
+        gate);
   }
 
   /** The same tokens, and these logins of browsers. */
   public Tokens with(BrowserLogins accepted) {
-    return new Tokens(known, refresh, accepted, machine);
+    return new Tokens(known, refresh, accepted, machine, gate);
   }
 
   /** The same tokens, and that of this machine's own commands, which counts only on loopback. */
   public Tokens withMachine(Supplier<Optional<ApiToken>> own) {
-    return new Tokens(known, refresh, logins, own);
+    return new Tokens(known, refresh, logins, own, gate);
+  }
+
+  /** The same tokens, of which only the machine's own counts while {@code check} throws. */
+  public Tokens gatedBy(Runnable check) {
+    return new Tokens(known, refresh, logins, machine, check);
   }
 
   BrowserLogins logins() {
@@ -64,6 +76,7 @@ public final class Tokens {
 
   /** The hash of an owner's token. */
   public Optional<String> hashOf(Principal owner) {
+    gate.run();
     return known.get().stream()
         .filter(is -> is.principal().equals(owner))
         .map(ApiToken::sha256)
@@ -72,6 +85,7 @@ public final class Tokens {
 
   /** The owner of the token with this hash, unless it has been revoked. */
   public Optional<Principal> ownerOf(String sha256) {
+    gate.run();
     return known.get().stream()
         .filter(is -> is.sha256().equals(sha256))
         .map(ApiToken::principal)
@@ -94,8 +108,12 @@ public final class Tokens {
 
   /** The owner of a token, without a refresh. */
   Optional<Principal> find(String token, boolean loopback) {
-    return find(token, known.get())
-        .or(() -> loopback ? find(token, machine.get().stream().toList()) : Optional.empty());
+    Optional<Principal> named = find(token, known.get());
+    if (named.isPresent()) {
+      gate.run();
+    }
+    return named.or(
+        () -> loopback ? find(token, machine.get().stream().toList()) : Optional.empty());
   }
 
   private static Optional<Principal> find(String token, List<ApiToken> among) {

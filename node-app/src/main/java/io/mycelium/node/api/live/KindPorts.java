@@ -11,12 +11,14 @@ import io.mycelium.node.api.task.TaskBoard;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 /**
  * The parts of a member that the kinds of resource use.
  *
  * @param whyTaken tells why this member can't listen on a port
+ * @param held whether the fleet is held after a restore
  */
 public record KindPorts(
     NodeContext context,
@@ -26,7 +28,8 @@ public record KindPorts(
     Regions regions,
     OpenEntities open,
     LiveJobs jobs,
-    IntFunction<Optional<String>> whyTaken) {
+    IntFunction<Optional<String>> whyTaken,
+    BooleanSupplier held) {
   EntityClient asking() {
     return new EntityClient(context.entities(), context.journal());
   }

@@ -46,7 +46,8 @@ final class ScheduleType implements ResourceType {
             ports.jobs()::launch,
             ports.clock(),
             InstantSource.system(),
-            restored(ports.context()));
+            restored(ports.context()),
+            ports.held());
     ports
         .regions()
         .spread(

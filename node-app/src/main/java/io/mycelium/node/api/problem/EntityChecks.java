@@ -236,6 +236,20 @@ public final class EntityChecks {
                 : List.of());
   }
 
+  /** The residents that answer now. */
+  public List<ResidentReply.Description> describeResidents() {
+    return this.<ResidentCommand, ResidentReply>answers(
+            ResidentActor.KEY,
+            asking.names(ResidentActor.KEY).open(),
+            ResidentCommand.Describe::new)
+        .values()
+        .stream()
+        .flatMap(Optional::stream)
+        .filter(ResidentReply.Description.class::isInstance)
+        .map(ResidentReply.Description.class::cast)
+        .toList();
+  }
+
   private List<Finding> schedules() {
     return work(
         new Kind<>(

@@ -30,7 +30,7 @@ final class JournalBackup {
 
   // In the journal's private directory, because H2 creates backups that others can read.
   private static final String RAW = "backup.unfinished";
-  private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
+  static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private JournalBackup() {}
