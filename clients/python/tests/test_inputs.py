@@ -7,9 +7,28 @@ from pathlib import Path
 from unittest import mock
 
 from mycelium import RefusedError
+from mycelium._ignore import IgnoreRules
 from mycelium._inputs import job_inputs, task_inputs
 
 NOBODY = 65534
+# The lines of an ignore file, the files that it ignores, and files that it keeps.
+IGNORE_CASES = (
+    ("*.log", "a.log,d/.log,a.log/x", "a.logs,A.LOG"),
+    ("/a", "a,a/b", "d/a"),
+    ("d/", "d/a,x/d/a", "d"),
+    ("**/d/a", "d/a,x/y/d/a", "xd/a"),
+    ("d/**", "d/a,d/x/a", "d"),
+    ("d/**/a", "d/a,d/x/y/a", "d/xa"),
+    ("d/a**b", "d/axb", "d/a/b"),
+    ("a?[!b-d][[:digit:]]", "axa1", "axc1,a/a1,axab"),
+    ("[]x-]", "],-", "y"),
+    ("\\#a;\\!b;#c", "#a,!b", "#c"),
+    ("a  ;b\\ ;c", "a,b ,c", "b"),
+    ("[a;b\\;c", "c", "[a,a,b,b\\"),
+    ("*.txt;!k.txt", "a.txt", "d/k.txt"),
+    ("d;!d/k", "d/k", "k"),
+    ("caf\u00e9", "cafe\u0301", "cafe"),
+)
 
 
 class InputTest(unittest.TestCase):
@@ -39,6 +58,34 @@ class InputTest(unittest.TestCase):
         with self.assertRaisesRegex(PermissionError, "old"):
             job_inputs(self.top / "**/*.txt")
         self.assertEqual(list(job_inputs(self.top / "*.txt")), ["a.txt"])
+
+    def test_ignore_lines_mean_what_they_mean_to_git(self):
+        for lines, ignored, kept in IGNORE_CASES:
+            text = lines.replace(";", "\r\n")
+            (self.top / ".myceliumignore").write_text(text, encoding="utf-8-sig")
+            rules = IgnoreRules(self.top)
+            names = f"{ignored},{kept}".split(",")
+            found = [name for name in names if rules.ignores_with_folders(self.top / name)]
+            self.assertEqual(",".join(found), ignored, lines)
+
+    def test_folder_with_secrets_is_refused_until_each_is_left_out_or_allowed(self):
+        folder = self.top / "old"
+        (folder / ".env").touch()
+        (folder / "id").write_text("-----BEGIN EC PRIVATE KEY-----\n" + "A" * 64)
+        (folder / ".npmrc").write_text('_authToken="${TOKEN}"')
+        (folder / ".myceliumignore").write_text("!*")
+        with self.assertRaisesRegex(RefusedError, r": \.env, id\. .*'!/\.env' allows"):
+            task_inputs(folder)
+        self.assertEqual(list(task_inputs(folder / ".env")), [".env"])
+        (folder / ".myceliumignore").write_text("/.env\n!/id\n.npmrc")
+        self.assertEqual(list(task_inputs(folder)), ["old/b.txt", "old/id"])
+
+    def test_glob_refuses_a_secret_and_an_ignore_file_leaves_out_only_secrets(self):
+        (self.top / "old/prod.env").touch()
+        with self.assertRaisesRegex(RefusedError, r": old/prod\.env\."):
+            job_inputs(self.top / "**")
+        (self.top / ".myceliumignore").write_text("old/")
+        self.assertEqual(list(job_inputs(self.top / "**")), ["a.txt", "old/b.txt"])
 
     def test_tilde_is_the_home_folder(self):
         with mock.patch.dict(os.environ, HOME=str(self.top)):

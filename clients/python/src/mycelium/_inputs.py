@@ -1,4 +1,4 @@
-"""Finds local input files, by the names that a task sees. Nothing is read yet."""
+"""Finds local input files, by the names that a task sees. Nothing is hashed yet."""
 
 import glob
 import os
@@ -8,9 +8,10 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from pathlib import Path
 
-from . import _record
+from . import _record, _secrets
 from ._errors import RefusedError
 from ._files import MAX_FILES, check_names
+from ._ignore import IgnoreRules
 
 StrPath = str | os.PathLike[str]
 Paths = StrPath | Iterable[StrPath]
@@ -35,7 +36,7 @@ def empty_folders(paths: list[StrPath]) -> list[str]:
     names = (
         found.relative_to(path.parent).as_posix()
         for path in (_absolute(given) for given in paths if os.fspath(given))
-        for found in islice(_walk(path, frozenset(), with_empty=True), MAX_FILES + 1)
+        for found in islice(_walk(path, IgnoreRules(path), with_empty=True), MAX_FILES + 1)
         if found.is_dir()
     )
     visible = sorted(name for name in names if "/." not in name)
@@ -49,9 +50,12 @@ def task_inputs(paths: Paths) -> dict[str, Path]:
         if not os.fspath(given):
             raise RefusedError("a path is empty; name a file or a folder")
         path = _absolute(given)
-        found = list(islice(_walk(path, frozenset()), MAX_FILES + 1))
+        rules = IgnoreRules(path)
+        found = sorted(islice(_walk(path, rules), MAX_FILES + 1))
         if not found:
-            raise RefusedError(f"the folder {path} has no files; leave it out")
+            raise RefusedError(f"the folder {path} has no files, or only ignored ones; leave it out")
+        if path.is_dir():
+            _secrets.refuse(rules, found)
         for file in found:
             name = file.relative_to(path.parent).as_posix()
             if not files.setdefault(name, file).samefile(file):
@@ -97,7 +101,17 @@ def _matching(pattern: str) -> dict[str, Path]:
             f"'{pattern}' matches no file in {base.absolute()}; give a glob like 'books/*.txt',"
             " or 'books/**' with subfolders"
         )
-    return files
+    return files if fixed == pattern else _without_secrets(IgnoreRules(base), files, pattern)
+
+
+def _without_secrets(rules: IgnoreRules, files: dict[str, Path], pattern: str) -> dict[str, Path]:
+    """An ignore file decides only about likely secrets; other matches are items all the same."""
+    secrets = {file for file in files.values() if _secrets.is_one(rules.top, file)}
+    ignored = {file for file in secrets if rules.ignores_with_folders(file)}
+    _secrets.refuse(rules, sorted(secrets - ignored))
+    if len(ignored) == len(files):
+        raise RefusedError(f"'{pattern}' matches only secrets that are ignored; give another glob")
+    return {name: file for name, file in files.items() if file not in ignored}
 
 
 def _check_folders(base: Path, pattern: str) -> None:
@@ -116,15 +130,21 @@ def _loop(link: Path) -> RefusedError:
     return RefusedError(f"the link {link} leads to a folder that holds it; remove the link")
 
 
-def _walk(path: Path, above: frozenset[Path], *, with_empty: bool = False) -> Iterator[Path]:
+def _walk(
+    path: Path,
+    rules: IgnoreRules,
+    above: frozenset[Path] = frozenset(),
+    *,
+    with_empty: bool = False,
+) -> Iterator[Path]:
     if not path.is_dir() or (with_empty and not any(path.iterdir())):
         yield path
     elif (real := path.resolve()) in above:
         raise _loop(path)
     else:
         for child in path.iterdir():
-            if child.name != _record.NAME:
-                yield from _walk(child, above | {real}, with_empty=with_empty)
+            if child.name != _record.NAME and not rules.ignores(child, is_folder=child.is_dir()):
+                yield from _walk(child, rules, above | {real}, with_empty=with_empty)
 
 
 def _checked(files: dict[str, Path]) -> dict[str, Path]:

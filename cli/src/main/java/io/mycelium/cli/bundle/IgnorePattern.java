@@ -10,8 +10,10 @@ import java.util.regex.Pattern;
  *
  * @param regex matches a path from the folder of the line's file, or just a name if not anchored
  * @param negated whether the line includes again what an earlier one has excluded
+ * @param namesFiles whether its last part is more than stars
  */
-record IgnorePattern(Pattern regex, boolean anchored, boolean foldersOnly, boolean negated) {
+record IgnorePattern(
+    Pattern regex, boolean anchored, boolean foldersOnly, boolean negated, boolean namesFiles) {
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:([^\\]]*):]");
   private static final Map<String, String> CLASSES =
       Map.ofEntries(
@@ -44,7 +46,8 @@ record IgnorePattern(Pattern regex, boolean anchored, boolean foldersOnly, boole
                     Pattern.compile(regex, Pattern.DOTALL),
                     glob.contains("/"),
                     foldersOnly,
-                    negated));
+                    negated,
+                    !glob.matches("(.*/)?\\*+")));
   }
 
   boolean matches(String path, boolean isFolder) {

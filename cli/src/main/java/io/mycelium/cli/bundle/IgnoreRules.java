@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -20,7 +21,7 @@ import java.util.regex.Pattern;
  * and nothing in an ignored folder is included again. Each file is read once.
  */
 public final class IgnoreRules {
-  /** The name of the files that list the paths to leave out of a bundle. */
+  /** The name of the files that list the paths to leave out of a bundle or an upload. */
   public static final String FILE = ".myceliumignore";
 
   /**
@@ -35,18 +36,29 @@ public final class IgnoreRules {
 
   private final Path top;
   private final String name;
+  private final boolean isProgram;
   private final Map<Path, List<IgnorePattern>> patterns = new HashMap<>();
 
   private final Set<Path> leftOut = new HashSet<>();
 
-  private IgnoreRules(Path top, String name) {
+  private IgnoreRules(Path top, String name, boolean isProgram) {
     this.top = top;
     this.name = name;
+    this.isProgram = isProgram;
   }
 
   /** The rules of a program's folder for its bundle. Paths must begin with this one. */
   public static IgnoreRules ofProgram(Path top) {
-    return new IgnoreRules(top, FILE);
+    return new IgnoreRules(top, FILE, true);
+  }
+
+  /** The rules of a folder of input files, which leave out nothing else but their own files. */
+  public static IgnoreRules ofInputs(Path top) {
+    return new IgnoreRules(top, FILE, false);
+  }
+
+  Path top() {
+    return top;
   }
 
   /** Also leaves out these paths. */
@@ -61,7 +73,7 @@ public final class IgnoreRules {
     while (root != null && !Files.exists(root.resolve(".git"))) {
       root = root.getParent();
     }
-    IgnoreRules rules = new IgnoreRules(root == null ? folder : root, GIT_FILE);
+    IgnoreRules rules = new IgnoreRules(root == null ? folder : root, GIT_FILE, false);
     List<IgnorePattern> first = new ArrayList<>(read(rules.top.resolve(".git/info/exclude")));
     first.addAll(read(rules.top.resolve(GIT_FILE)));
     rules.patterns.put(rules.top, first);
@@ -78,30 +90,43 @@ public final class IgnoreRules {
     if (file.equals(top)) {
       return false;
     }
-    if (name.equals(FILE)) {
-      if (isLeftOut(file) || leftOut.contains(file) || file.endsWith(FILE)) {
+    if (name.equals(FILE) && file.endsWith(FILE)) {
+      return true;
+    }
+    if (isProgram) {
+      if (isLeftOut(file) || leftOut.contains(file)) {
         return true;
       }
       if (ProgramFolder.FILES.stream().map(top::resolve).anyMatch(file::equals)) {
         return false;
       }
     }
+    return lastLine(file, isFolder, _ -> true).filter(line -> !line.negated()).isPresent();
+  }
+
+  /** Whether a line with {@code !} names this file. One for all files of a folder does not. */
+  boolean allows(Path file) throws IOException {
+    return lastLine(file, false, line -> line.negated() && line.namesFiles()).isPresent();
+  }
+
+  private Optional<IgnorePattern> lastLine(
+      Path file, boolean isFolder, Predicate<IgnorePattern> counts) throws IOException {
     Path folder = file;
     while (!folder.equals(top)) {
       folder = folder.resolveSibling("");
       List<IgnorePattern> lines = patternsIn(folder);
       String path = lines.isEmpty() ? "" : composed(folder.relativize(file).toString());
       for (IgnorePattern line : lines.reversed()) {
-        if (line.matches(path, isFolder)) {
-          return !line.negated();
+        if (counts.test(line) && line.matches(path, isFolder)) {
+          return Optional.of(line);
         }
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   /** The highest ignored folder above a path, or else the path if it is ignored itself. */
-  Optional<Path> highestIgnored(Path file) throws IOException {
+  public Optional<Path> highestIgnored(Path file) throws IOException {
     Path each = top;
     for (Path part : top.relativize(file)) {
       each = each.resolve(part);

@@ -34,12 +34,14 @@ record ProgramFiles(Path top, ProgramTree tree) {
 
   private static final String OR_IGNORE = "or list it in " + IgnoreRules.FILE;
 
-  /** Lists a folder; refuses files that a bundle can't hold. */
+  /** Lists a folder; refuses files that a bundle can't hold, and likely secrets. */
   static ProgramFiles read(Path folder, Set<Path> leftOut) throws IOException {
     Path top = folder.toRealPath();
     ProgramFiles found =
         new ProgramFiles(top, new ProgramTree(new TreeMap<>(), new TreeSet<>(), new TreeMap<>()));
-    var _ = found.addAll(top, IgnoreRules.ofProgram(top).and(leftOut), 0);
+    IgnoreRules rules = IgnoreRules.ofProgram(top).and(leftOut);
+    var _ = found.addAll(top, rules, 0);
+    LikelySecrets.refuse(rules, found.tree().files().values());
     return found;
   }
 

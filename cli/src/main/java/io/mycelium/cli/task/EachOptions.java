@@ -185,7 +185,7 @@ final class EachOptions {
     require(
         fields.stream().allMatch(field -> field.contains("=") || !Files.exists(Path.of(field))),
         "the shell has expanded the glob; quote it, like --each 'books/*.txt'");
-    return files(FileGlob.of(glob), inputs.read(fields, spec.commandLine().getErr()));
+    return files(FileGlob.ofItems(glob), inputs.read(fields, spec.commandLine().getErr()));
   }
 
   private Items readRows(Path file, RunInput inputs, List<String> fields) {
@@ -235,7 +235,6 @@ final class EachOptions {
     } catch (IllegalArgumentException e) {
       throw new RefusedException("--each: " + e.getMessage(), e);
     }
-    names.forEach(name -> FileTransfers.check(found.base().resolve(name)));
     return new Items(
         input,
         names.stream().map(found.base()::resolve).toList(),

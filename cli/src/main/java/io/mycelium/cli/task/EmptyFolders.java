@@ -1,15 +1,11 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.cli.bundle.IgnoreRules;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Finds the empty folders among the inputs of a task, which an upload leaves out. */
 public final class EmptyFolders {
@@ -31,20 +27,12 @@ public final class EmptyFolders {
   }
 
   private static List<Path> below(Path folder) {
-    Path top =
-        Objects.requireNonNullElse(folder.toAbsolutePath().normalize().getFileName(), folder);
-    try (Stream<Path> all =
-        Files.find(
-            folder,
-            Integer.MAX_VALUE,
-            (path, found) ->
-                found.isDirectory() && Arrays.equals(path.toFile().list(), new String[0]),
-            FileVisitOption.FOLLOW_LINKS)) {
-      return all.map(empty -> top.resolve(folder.relativize(empty))).sorted().toList();
+    try {
+      return LocalInputs.find(folder, IgnoreRules.ofInputs(folder), true).stream()
+          .map(empty -> LocalInputs.top(folder).resolve(folder.relativize(empty)))
+          .toList();
     } catch (IOException e) {
       throw LocalInputs.unreadable(folder, e);
-    } catch (UncheckedIOException e) {
-      throw LocalInputs.unreadable(folder, e.getCause());
     }
   }
 }

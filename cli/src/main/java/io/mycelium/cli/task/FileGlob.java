@@ -1,5 +1,8 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.cli.bundle.IgnoreRules;
+import io.mycelium.cli.bundle.LikelySecrets;
+import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi;
 import java.io.IOException;
@@ -59,6 +62,42 @@ record FileGlob(Path base, List<String> names) {
               .formatted(glob, JobsApi.MAX_FILES));
     }
     return new FileGlob(base, names);
+  }
+
+  /**
+   * The files of a job. A likely secret that a wildcard has matched is refused, unless a line of an
+   * ignore file leaves it out or allows it. Other matches are items whatever such a file says.
+   */
+  static FileGlob ofItems(String glob) {
+    FileGlob found = of(glob);
+    List<Path> files = found.names.stream().map(found.base::resolve).toList();
+    files.forEach(FileTransfers::check);
+    if (!WILDCARD.matcher(glob).find()) {
+      return found;
+    }
+    IgnoreRules rules = IgnoreRules.ofInputs(found.base);
+    List<Path> kept = new ArrayList<>();
+    List<Path> secrets = new ArrayList<>();
+    try {
+      for (Path file : files) {
+        if (!LikelySecrets.isOne(found.base, file)) {
+          kept.add(file);
+        } else if (rules.highestIgnored(file).isEmpty()) {
+          kept.add(file);
+          secrets.add(file);
+        }
+      }
+      LikelySecrets.refuse(rules, secrets);
+    } catch (IOException e) {
+      throw LocalInputs.unreadable(found.base, e);
+    }
+    if (kept.isEmpty()) {
+      throw new RefusedException(
+          "--each '%s' matches only secrets that %s leaves out; give another glob"
+              .formatted(glob, IgnoreRules.FILE));
+    }
+    return new FileGlob(
+        found.base, kept.stream().map(file -> found.base.relativize(file).toString()).toList());
   }
 
   private static List<String> find(Path base, String pattern) throws IOException {

@@ -1,6 +1,8 @@
 package io.mycelium.cli.task;
 
 import io.mycelium.api.FileLists;
+import io.mycelium.cli.bundle.IgnoreRules;
+import io.mycelium.cli.bundle.LikelySecrets;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.fleet.api.NamedFile;
@@ -9,19 +11,23 @@ import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The local files that become the inputs of a task, by the names that the task sees. */
@@ -38,9 +44,9 @@ public record LocalInputs(SortedMap<String, Path> files) {
   }
 
   /**
-   * Checks these files and folders without reading them. A file keeps its last name, and the files
-   * of a folder their paths from that folder's name on. Links are followed, and the records of
-   * fetches are left out.
+   * Checks these files and folders without hashing them. A file keeps its last name, and the files
+   * of a folder their paths from that folder's name on. Links are followed, and ignored files and
+   * the records of fetches are left out. A folder with a likely secret is refused.
    */
   static LocalInputs of(List<Path> paths) {
     SortedMap<String, Path> files = new TreeMap<>();
@@ -49,8 +55,6 @@ public record LocalInputs(SortedMap<String, Path> files) {
         add(path, files);
       } catch (IOException e) {
         throw unreadable(path, e);
-      } catch (UncheckedIOException e) {
-        throw unreadable(path, e.getCause());
       }
     }
     try {
@@ -66,22 +70,17 @@ public record LocalInputs(SortedMap<String, Path> files) {
       throw new RefusedException("--file is empty; name a file or a folder");
     }
     Path top = top(path);
-    List<Path> found;
-    try (Stream<Path> all =
-        Files.find(
-            path,
-            Integer.MAX_VALUE,
-            (file, is) ->
-                !is.isDirectory() && (file.equals(path) || !file.endsWith(FetchRecord.NAME)),
-            FileVisitOption.FOLLOW_LINKS)) {
-      found = all.limit(FileLists.MAX_FILES + 1L).toList();
-    }
+    IgnoreRules rules = IgnoreRules.ofInputs(path);
+    List<Path> found = find(path, rules, false);
     if (found.isEmpty()) {
       throw new RefusedException(
-          "the folder %s has no files; leave out its --file".formatted(path));
+          "the folder %s has no files, or only ignored ones; leave out its --file".formatted(path));
+    }
+    found.forEach(FileTransfers::check);
+    if (Files.isDirectory(path)) {
+      LikelySecrets.refuse(rules, found);
     }
     for (Path file : found) {
-      FileTransfers.check(file);
       Path name =
           file.getNameCount() == path.getNameCount()
               ? top
@@ -93,6 +92,53 @@ public record LocalInputs(SortedMap<String, Path> files) {
                 .formatted(other, file, name));
       }
     }
+  }
+
+  /**
+   * The files that are not ignored, or else the empty folders, in their order. Stops just above the
+   * limit of their number.
+   */
+  static List<Path> find(Path path, IgnoreRules rules, boolean emptyFolders) throws IOException {
+    List<Path> found = new ArrayList<>();
+    Files.walkFileTree(
+        path,
+        Set.of(FileVisitOption.FOLLOW_LINKS),
+        Integer.MAX_VALUE,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes is)
+              throws IOException {
+            if (rules.ignores(folder, true)) {
+              return FileVisitResult.SKIP_SUBTREE;
+            }
+            return addIf(
+                emptyFolders && Arrays.equals(folder.toFile().list(), new String[0]), folder);
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes is) throws IOException {
+            boolean isRecord = !file.equals(path) && file.endsWith(FetchRecord.NAME);
+            return addIf(!emptyFolders && !isRecord && !rules.ignores(file, false), file);
+          }
+
+          private FileVisitResult addIf(boolean isWanted, Path each) {
+            if (isWanted) {
+              found.add(each);
+            }
+            return found.size() > FileLists.MAX_FILES
+                ? FileVisitResult.TERMINATE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+            if (!rules.ignores(file, Files.isDirectory(file))) {
+              throw e;
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return found.stream().sorted().toList();
   }
 
   /** The name of a file or a folder among the inputs. */

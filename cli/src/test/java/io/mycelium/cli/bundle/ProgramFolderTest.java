@@ -179,7 +179,7 @@ final class ProgramFolderTest {
   }
 
   @Test
-  void gitIgnoredFilesAndSecrets_areBundledAndNamed_untilTheyAreIgnored() throws IOException {
+  void secrets_areRefusedUntilAllowedOrIgnored_andGitIgnoredFilesAreNamed() throws IOException {
     Files.createDirectory(temp.resolve(".git"));
     Files.writeString(temp.resolve(".gitignore"), "/program/dist/");
     write(".gitignore", ".env");
@@ -188,10 +188,13 @@ final class ProgramFolderTest {
     write("dist/a", "-----BEGIN PRIVATE KEY----- begins a key");
     write("dist/b/id", "-----BEGIN EC PRIVATE KEY-----\r\n" + "A".repeat(64));
 
-    assertThat(notes(PLAIN))
-        .satisfiesExactly(
-            git -> assertThat(git).contains("bundled: .env, dist/ (2 files)."),
-            secrets -> assertThat(secrets).contains("can read it: .env, dist/b/id."));
+    assertThatThrownBy(() -> read(PLAIN))
+        .hasMessageContainingAll(": .env, dist/b/id.", "'/.env' leaves it out", "'!/.env' allows");
+    write(".myceliumignore", "!/.env\n!dist/**");
+    assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining(": dist/b/id.");
+
+    write(".myceliumignore", "!/.env\n!dist/**/i*");
+    assertThat(notes(PLAIN)).singleElement().asString().contains("bundled: .env, dist/ (2 files).");
     assertThat(read(PLAIN).files()).hasSize(6);
 
     write(".myceliumignore", ".env*\ndist");
@@ -200,16 +203,14 @@ final class ProgramFolderTest {
   }
 
   @Test
-  void hiddenFiles_withLogins_areNamed() throws IOException {
+  void hiddenFiles_withLogins_areRefused() throws IOException {
     write(".netrc", "machine a password b");
     write(".aws/credentials", "[default]");
     write(".npmrc", "//npm.example/:_authToken=abc");
     write("other/.npmrc", "//npm.example/:_authToken=${TOKEN}");
 
-    assertThat(notes(PLAIN))
-        .singleElement()
-        .asString()
-        .contains("can read it: .netrc, .npmrc, .aws/credentials.", "Replace any");
+    assertThatThrownBy(() -> read(PLAIN))
+        .hasMessageContaining(": .netrc, .npmrc, .aws/credentials.");
   }
 
   @Test

@@ -247,7 +247,7 @@ final class ImageSourcesTest {
   }
 
   @Test
-  void condaFiles_ofAnyPlatform_stayOutOfTheBundle_andOtherLoginsAreNamed() throws IOException {
+  void condaFiles_ofAnyPlatform_stayOutOfTheBundle_andOtherLoginsAreRefused() throws IOException {
     String url = "https://me:secret@conda.example/c";
     for (String name : List.of("a.lock", "a.linux-64.lock", "spec-file.txt")) {
       Files.writeString(
@@ -260,12 +260,15 @@ final class ImageSourcesTest {
     Files.writeString(
         temp.resolve("component.yaml"),
         "component: a\nconda: a.lock\noperations: {main: {command: [a]}}");
-    try (ProgramFolder read =
-        ProgramFolder.read(
-            temp, ARM, new ProgramFolder.ImageAccess(new RegistryOptions(), _ -> {}))) {
+    ProgramFolder.ImageAccess access =
+        new ProgramFolder.ImageAccess(new RegistryOptions(), _ -> {});
+    assertThatThrownBy(() -> ProgramFolder.read(temp, ARM, access))
+        .hasMessageContaining(": .condarc, requirements.txt.");
+
+    Files.writeString(temp.resolve(".myceliumignore"), "!.condarc\n!requirements.txt");
+    try (ProgramFolder read = ProgramFolder.read(temp, ARM, access)) {
       assertThat(read.bundle().files())
           .containsOnlyKeys("component.yaml", ".condarc", "requirements.txt", "yarn.lock");
-      assertThat(read.notes()).singleElement().asString().contains(": .condarc, requirements.txt.");
     }
   }
 

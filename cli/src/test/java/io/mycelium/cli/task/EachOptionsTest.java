@@ -40,6 +40,23 @@ final class EachOptionsTest {
     assertThatThrownBy(() -> FileGlob.of(folder + "/[a")).hasMessageContaining("is not a glob");
   }
 
+  @Test
+  void glob_thatMatchesASecret_isRefused_andAnIgnoreFileLeavesOutOnlySecrets(@TempDir Path folder)
+      throws IOException {
+    Files.createFile(folder.resolve("a.txt"));
+    Files.createFile(folder.resolve("prod.env"));
+    assertThatThrownBy(() -> FileGlob.ofItems(folder + "/*")).hasMessageContaining(": prod.env.");
+    assertThat(FileGlob.ofItems(folder + "/prod.env").names()).containsExactly("prod.env");
+
+    Files.writeString(folder.resolve(".myceliumignore"), "*");
+    assertThat(FileGlob.ofItems(folder + "/*").names()).containsExactly("a.txt");
+    assertThatThrownBy(() -> FileGlob.ofItems(folder + "/*.env"))
+        .hasMessageContaining("only secrets");
+
+    Files.writeString(folder.resolve(".myceliumignore"), "!prod.env");
+    assertThat(FileGlob.ofItems(folder + "/*").names()).containsExactly("a.txt", "prod.env");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"a\n\nb c", "\ufeffa\r\n \r\nb c\r\n"})
   void lines_areTheSameWithAMarkAndAnyLineEnds(String text, @TempDir Path folder)

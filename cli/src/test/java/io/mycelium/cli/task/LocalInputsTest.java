@@ -33,6 +33,35 @@ final class LocalInputsTest {
   }
 
   @Test
+  void of_folderWithSecrets_isRefused_untilEachIsLeftOutOrAllowed() throws IOException {
+    Path env = file("data/[a].env");
+    Files.writeString(file("data/.git/config"), "url = https://me:made-up@git.example/a");
+    var _ = file("data/notes~");
+    Files.createDirectories(temp.resolve("data/venv/empty"));
+    Files.createSymbolicLink(temp.resolve("data/venv/up"), temp.resolve("data"));
+    Path rules = Files.writeString(temp.resolve("data/.myceliumignore"), "venv/");
+    List<Path> folder = List.of(temp.resolve("data"));
+
+    assertThatThrownBy(() -> LocalInputs.of(folder))
+        .hasMessageContainingAll(": [a].env, .git/config.", rules.toString(), "'/.git/config'");
+    assertThat(LocalInputs.of(List.of(env)).files()).containsOnlyKeys("[a].env");
+
+    Files.writeString(rules, "venv/\n/.git/config");
+    assertThatThrownBy(() -> LocalInputs.of(folder)).hasMessageContaining("'!/\\[a].env'");
+    Files.writeString(rules, "venv/\n/.git/config\n!/\\[a].env");
+    assertThat(LocalInputs.of(folder).files()).containsOnlyKeys("data/[a].env", "data/notes~");
+    assertThat(EmptyFolders.in(folder)).isEmpty();
+  }
+
+  @Test
+  void of_folderWhoseOwnNameMarksASecret_isRefused() throws IOException {
+    Path folder = file(".aws/credentials").resolveSibling(".");
+
+    assertThatThrownBy(() -> LocalInputs.of(List.of(folder)))
+        .hasMessageContaining(": credentials.");
+  }
+
+  @Test
   void of_twoFilesOfOneName_namesBoth() throws IOException {
     List<Path> paths = List.of(file("x/a"), file("y/a"));
 

@@ -1,0 +1,91 @@
+package io.mycelium.cli.bundle;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps files that look like secrets from being sent with their folder. The Python client has the
+ * same rules in {@code _secrets.py}.
+ */
+public final class LikelySecrets {
+  private static final int MAX_SEARCHED_BYTES = 16 << 10;
+  private static final String PRIVATE_KEY = "PRIVATE KEY";
+
+  private static final Pattern SECRET_NAME =
+      Pattern.compile(
+          "(.*/)?([^/]*\\.(env|envrc|p12|pfx)|\\.env\\.(?![^/]*(example|sample|template|dist)$)[^/]+"
+              + "|\\.(netrc|pgpass|git-credentials|vault-token|aws/credentials|docker/config\\.json|kube/config))");
+
+  /** The first line of a key with some of its data, also inside a text of JSON. */
+  private static final Pattern KEY =
+      Pattern.compile(
+          "-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----(\\s|\\\\[rn]){1,40}([A-Za-z0-9+/]{32}|[A-Z][\\w-]+: )");
+
+  /** The files in which git and package managers keep the addresses of private sources. */
+  private static final Pattern CHANNELS =
+      Pattern.compile(
+          "(.*/)?(\\.(conda|mamba|npm|pypi)rc|(environment|conda)[^/]*\\.ya?ml|requirements[^/]*\\.txt|[^/]+\\.lock|\\.git/config)");
+
+  /**
+   * A password or a token in an address or a setting, other than a variable that stands for one.
+   */
+  private static final Pattern LOGIN =
+      Pattern.compile(
+          "https?://([^/\\s:@]*:[^/\\s$]+@|[^\\s\"]+/t/[\\w-]+/)"
+              + "|(?m:^password|_password|_auth|_authToken) *= *+\"?+[^\\s$]");
+
+  /** Libraries are public, and many have keys for their tests. */
+  private static final Pattern LIBRARY = Pattern.compile("(^|/)(node_modules|site-packages)/");
+
+  private LikelySecrets() {}
+
+  /** Refuses the likely secrets among these files, unless a line of the rules allows them. */
+  public static void refuse(IgnoreRules rules, Collection<Path> files) throws IOException {
+    Path top = rules.top();
+    List<String> found = new ArrayList<>();
+    for (Path file : files) {
+      if (isOne(top, file) && !rules.allows(file)) {
+        found.add(top.relativize(file).toString());
+      }
+    }
+    if (!found.isEmpty()) {
+      throw new RefusedException(
+          TerminalText.line(
+              ("these files look like secrets, and others could read them in the fleet: %1$s."
+                      + " Add a line for each to %2$s: '/%3$s' leaves it out, and '!/%3$s' allows"
+                      + " it. To give a program a secret, use 'mycelium secret set'")
+                  .formatted(
+                      FolderNotes.listed(found),
+                      top.resolve(IgnoreRules.FILE),
+                      found.getFirst().replaceAll("[*?\\[\\\\]", "\\\\$0"))));
+    }
+  }
+
+  /** Whether a file below a folder looks like a secret, by its path or its first bytes. */
+  public static boolean isOne(Path top, Path file) throws IOException {
+    // The folder's own name may be a part of the sign, as in .aws/credentials.
+    Path folder = Objects.requireNonNullElse(top.toAbsolutePath().normalize().getFileName(), top);
+    String path = folder.resolve(top.relativize(file)).toString();
+    return !LIBRARY.matcher(path).find()
+        && (SECRET_NAME.matcher(path).matches() || holdsSecret(path, file));
+  }
+
+  private static boolean holdsSecret(String path, Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      String start = new String(in.readNBytes(MAX_SEARCHED_BYTES), ISO_8859_1);
+      return (start.contains(PRIVATE_KEY) && KEY.matcher(start).find())
+          || (CHANNELS.matcher(path).matches() && LOGIN.matcher(start).find());
+    }
+  }
+}
