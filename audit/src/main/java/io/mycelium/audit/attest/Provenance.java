@@ -30,10 +30,22 @@ public record Provenance(
     List<String> gaps,
     Map<String, String> nodes)
     implements ApiRecord {
-  /** A file under the name that its step saw. */
-  public record File(String name, String digest) implements ApiRecord {}
+  /** The origin in {@link #gapOf} for a file that nothing explains. */
+  public static final String NO_ORIGIN = "no known origin";
 
-  /** A file and its submitter, in words. */
+  /** A file under the name that its step saw, unless it is {@link #unnamed}. */
+  public record File(String name, String digest) implements ApiRecord {
+    /** The file by its digest alone. A standard output still says that it is one. */
+    public File unnamed() {
+      return new File(isStdout() ? StdoutFile.NAME : "", digest);
+    }
+
+    private boolean isStdout() {
+      return ("/" + name).endsWith("/" + StdoutFile.NAME);
+    }
+  }
+
+  /** A file and its submitter, in words. The name is empty if it is left out. */
   public record Given(String name, String digest, String by) implements ApiRecord {}
 
   /** An event, by its index in the feed and the digest of its envelope. */
@@ -110,6 +122,12 @@ public record Provenance(
     return new Provenance(subjects, steps, given, bundles, gaps, own);
   }
 
+  /** The gap for an input of a step; {@code origin} says how many origins it has. */
+  public static String gapOf(File input, String step, String origin) {
+    return "the input '%s' of %s has %s"
+        .formatted(input.name().isEmpty() ? input.digest() : input.name(), step, origin);
+  }
+
   /** The stated gaps, and one for each step with a file that nothing in the history explains. */
   public List<String> allGaps() {
     Set<String> all = new LinkedHashSet<>(gaps);
@@ -122,8 +140,8 @@ public record Provenance(
         if (known.contains(file.digest())) {
           continue;
         }
-        if (encrypted == 0 || !("/" + file.name()).endsWith("/" + StdoutFile.NAME)) {
-          all.add("the input '%s' of %s has no known origin".formatted(file.name(), step.id()));
+        if (encrypted == 0 || !file.isStdout()) {
+          all.add(gapOf(file, step.id(), NO_ORIGIN));
           break;
         }
         known.add(file.digest());

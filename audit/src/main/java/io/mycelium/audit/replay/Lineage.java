@@ -81,6 +81,12 @@ final class Lineage {
     /** Takes the reason why the walk has missed something. */
     default void gap(String reason) {}
 
+    /** Takes an input of a task whose supplier is unclear; {@code origin} says how. */
+    default void gapOf(TaskFile input, String task, String origin) {}
+
+    /** Takes a run whose outputs the walk follows. */
+    default void useOutputsOf(String run) {}
+
     /** Whether this task counts as the maker of a given file. */
     default boolean mayBeMaker(TracedTask task, String submitter, TaskFile file) {
       return true;

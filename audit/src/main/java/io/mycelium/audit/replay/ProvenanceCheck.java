@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares a {@link Provenance} with an event log, whose files and keys are not at hand. */
@@ -102,7 +103,7 @@ public final class ProvenanceCheck {
     require(
         inputsListed
             || omitted
-            || inputs.stream().map(RecordedStep::named).toList().equals(step.inputs()),
+            || isEqual(inputs.stream().map(RecordedStep::named).toList(), step.inputs()),
         "the inputs",
         step.id());
     require(
@@ -144,6 +145,15 @@ public final class ProvenanceCheck {
     return run.given(0).stream()
             .anyMatch(own -> StoredLists.isList(own) || own.digest().equals(file.digest()))
         || run.awaited.keySet().stream().anyMatch(from -> passesOn(from.name(), file, seen));
+  }
+
+  private static boolean isEqual(List<Provenance.File> logged, List<Provenance.File> stated) {
+    return logged.size() == stated.size()
+        && IntStream.range(0, logged.size())
+            .allMatch(
+                at ->
+                    stated.get(at).equals(logged.get(at))
+                        || stated.get(at).equals(logged.get(at).unnamed()));
   }
 
   private static boolean isEqual(Provenance.Arguments one, Provenance.@Nullable Arguments other) {

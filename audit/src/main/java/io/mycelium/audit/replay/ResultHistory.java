@@ -38,12 +38,15 @@ final class ResultHistory implements Lineage.Observer {
   /** No read is limited in time; {@link History#resolveIdsAt} chooses among tasks with one id. */
   private static final Instant END = Instant.MAX;
 
+  private record UnclearInput(Provenance.File file, String task, String origin) {}
+
   private final History history;
   private final AuditQuery.Attest query;
   private final ReleaseLog releases;
   private final StoredLists lists;
   private final Runs runs;
   private final Lineage lineage;
+  private final EarlierSteps earlier;
 
   /** The index of the last erasure that names each id. */
   private final Map<String, Long> erasures = new HashMap<>();
@@ -51,6 +54,7 @@ final class ResultHistory implements Lineage.Observer {
   private final List<Provenance.Step> steps = new ArrayList<>();
   private final Set<Provenance.Bundle> bundles = new LinkedHashSet<>();
   private final Set<String> gaps = new LinkedHashSet<>();
+  private final Set<UnclearInput> unclear = new LinkedHashSet<>();
 
   /** The first name of each subject and input, by digest. */
   private final Map<String, String> needed = new HashMap<>();
@@ -68,6 +72,7 @@ final class ResultHistory implements Lineage.Observer {
     this.releases = releases;
     this.lists = lists;
     this.runs = new Runs(history, END);
+    this.earlier = new EarlierSteps(runs);
     this.lineage = new Lineage(history, END, runs, lists, new HashSet<>()).observedBy(this);
     history.chain(
         Erasure.ENTITY,
@@ -85,10 +90,16 @@ final class ResultHistory implements Lineage.Observer {
             .map(step -> step.keeping(needed::containsKey))
             .sorted(Comparator.comparingLong(step -> step.events().getLast().index()))
             .toList();
+    EarlierSteps.Cover cover = earlier.coverOf(ordered);
+    unclear.forEach(
+        input ->
+            gap(
+                Provenance.gapOf(
+                    cover.input(input.task(), input.file()), input.task(), input.origin())));
     return new Provenance(
         subjects,
-        ordered,
-        List.copyOf(given.values()),
+        ordered.stream().map(cover::step).toList(),
+        given.values().stream().map(cover::given).toList(),
         List.copyOf(bundles),
         List.copyOf(gaps),
         Map.of());
@@ -108,6 +119,7 @@ final class ResultHistory implements Lineage.Observer {
             name.substring(item == 0 ? 0 : Batch.filePrefix(item).length()),
             origin.file().content());
     List<Provenance.File> subjects = need(List.of(file));
+    earlier.addRoot(origin.task());
     var _ = lineage.ofFile(origin);
     if (steps.isEmpty()) {
       throw unmade();
@@ -203,6 +215,7 @@ final class ResultHistory implements Lineage.Observer {
     }
     List<Provenance.File> subjects = need(files);
     var _ = history.resolveIdsAt(events.lastEntry().getValue());
+    earlier.addRoot(id);
     var _ = lineage.ofTask(id, item);
     return subjects;
   }
@@ -308,7 +321,21 @@ final class ResultHistory implements Lineage.Observer {
   @Override
   public boolean mayBeMaker(TracedTask task, String submitter, TaskFile file) {
     Provenance.Given upload = given.get(file.digest().hex());
-    return upload != null && upload.by().equals(submitter) && mayRead(task);
+    boolean isMaker = upload != null && upload.by().equals(submitter) && mayRead(task);
+    if (isMaker) {
+      earlier.addSupplier(task.id);
+    }
+    return isMaker;
+  }
+
+  @Override
+  public void useOutputsOf(String run) {
+    earlier.addSupplier(run);
+  }
+
+  @Override
+  public void gapOf(TaskFile input, String task, String origin) {
+    unclear.add(new UnclearInput(RecordedStep.named(input), task, origin));
   }
 
   @Override

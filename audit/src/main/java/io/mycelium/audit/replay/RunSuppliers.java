@@ -2,6 +2,7 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.audit.attest.Provenance;
 import io.mycelium.audit.replay.TracedTask.Awaited;
 import io.mycelium.distribution.Digest;
 import java.util.ArrayList;
@@ -126,6 +127,7 @@ final class RunSuppliers {
 
   /** Follows some outputs of the run. */
   void outputs(List<TaskFile> files) {
+    lineage.observer().useOutputsOf(run.id);
     Use use = new Use(run.id, List.copyOf(steps.values()), "", Long.MAX_VALUE, new HashSet<>());
     lineage.lists.expand(files).forEach(file -> follow(use, file));
   }
@@ -158,9 +160,7 @@ final class RunSuppliers {
     } else if (!takeEqual(use, file)) {
       if (!lineage.observer().allowsGuesses()
           && inputs.keySet().stream().noneMatch(input -> input.digest().equals(file.digest()))) {
-        lineage
-            .observer()
-            .gap("the input '%s' of %s has no known origin".formatted(file.name(), use.task()));
+        lineage.observer().gapOf(file, use.task(), Provenance.NO_ORIGIN);
         return;
       }
       use.sources().add(OF_RUN);
@@ -232,10 +232,7 @@ final class RunSuppliers {
     if (named.size() == 1) {
       return named;
     }
-    lineage
-        .observer()
-        .gap(
-            "the input '%s' of %s has several possible origins".formatted(file.name(), use.task()));
+    lineage.observer().gapOf(file, use.task(), "several possible origins");
     return List.of();
   }
 

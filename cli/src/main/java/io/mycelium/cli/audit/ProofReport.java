@@ -112,8 +112,13 @@ record ProofReport(Attestation proof, Map<String, List<String>> matched) {
     if (!arguments.isEmpty()) {
       lines.add("    arguments: " + arguments);
     }
-    step.inputs().forEach(file -> lines.add("    read " + file.digest() + "  " + file.name()));
+    step.inputs()
+        .forEach(file -> lines.add("    read " + file.digest() + "  " + shown(file.name())));
     step.outputs().forEach(digest -> lines.add("    made " + digest));
+  }
+
+  private static String shown(String name) {
+    return name.isEmpty() ? "(of an earlier run)" : name;
   }
 
   private static String arguments(Provenance.Step step) {
@@ -138,7 +143,7 @@ record ProofReport(Attestation proof, Map<String, List<String>> matched) {
     lines.addAll(List.of("", history.given().isEmpty() ? "No file was given." : "Given files:"));
     for (Provenance.Given file : history.given()) {
       String link = made.contains(file.digest()) ? "; only the digest links it to a step" : "";
-      lines.add("  %s  %s, by %s%s".formatted(file.digest(), file.name(), file.by(), link));
+      lines.add("  %s  %s, by %s%s".formatted(file.digest(), shown(file.name()), file.by(), link));
     }
     lines.addAll(List.of("", "Releases:"));
     for (Provenance.Bundle bundle : history.bundles()) {

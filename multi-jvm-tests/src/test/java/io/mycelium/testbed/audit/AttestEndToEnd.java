@@ -35,6 +35,7 @@ final class AttestEndToEnd {
         split: {command: [sh, -c, 'split -l 1 "$MYCELIUM_INPUTS/book" "$MYCELIUM_OUTPUTS/part-"']}
         count: {command: [bash, -c, 'find "$MYCELIUM_INPUTS" -type f -exec cat {} + | wc -w']}
         sum: {command: [bash, -c, 'echo total $(($(cat "$MYCELIUM_INPUTS"/*/stdout | paste -sd+)))']}
+        large: {command: [sh, -c, 'truncate -s 129M "$MYCELIUM_OUTPUTS/large"']}
         upper: {command: [bash, -c, 'cat "$MYCELIUM_INPUTS"/* | tr a-z A-Z >"$MYCELIUM_OUTPUTS/upper"']}
       """;
   private static final String PIPELINE =
@@ -64,6 +65,7 @@ final class AttestEndToEnd {
     root = " --root " + done("audit verify").replaceFirst("(?s).*\\nroot: (\\w+).*", "$1");
     assertAll(
         this::pipelineWithReuse,
+        this::largeResult,
         this::itemOfABatch,
         this::limitedTokens,
         this::erasure,
@@ -93,7 +95,15 @@ final class AttestEndToEnd {
     assertThat(done("audit attest run second --no-arguments --out WORK/run.proof"))
         .contains("of pipelines@", "in first");
     assertThat(statement("run.proof")).doesNotContain("second-printing");
+    assertThat(done("audit verify WORK/run.proof" + root)).contains("(of an earlier run)");
     cosign(0, "run.proof", "total/stdout");
+  }
+
+  private void largeResult() throws IOException, InterruptedException {
+    done("run books large --id large --output-dir WORK/large");
+    done("audit attest task large --out WORK/large.proof");
+
+    assertThat(cosign(0, "large.proof", "large/large")).contains("Verified OK");
   }
 
   private void itemOfABatch() throws IOException {
@@ -180,9 +190,11 @@ final class AttestEndToEnd {
   /** Runs in a network namespace that has no interface but a loopback that is down. */
   private String cosign(int code, String proof, String subject)
       throws IOException, InterruptedException {
+    String manual = Files.readString(fleet.projectHome().resolve("docs/operating/proofs.md"));
+    String variables = manual.replaceFirst("(?s).*\\n {4}([^\\n]*)cosign verify-blob.*", "$1");
     String command =
-        "unshare --map-root-user --net cosign verify-blob-attestation --key WORK/key.pem --signature WORK/%s --type slsaprovenance1 --insecure-ignore-tlog WORK/%s"
-            .formatted(proof, subject);
+        "unshare --map-root-user --net env %scosign verify-blob-attestation --key WORK/key.pem --signature WORK/%s --type slsaprovenance1 --insecure-ignore-tlog WORK/%s"
+            .formatted(variables, proof, subject);
     Process process = new ProcessBuilder(words(command)).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isEqualTo(code);
