@@ -53,7 +53,9 @@ def task_inputs(paths: Paths) -> dict[str, Path]:
         rules = IgnoreRules(path)
         found = sorted(islice(_walk(path, rules), MAX_FILES + 1))
         if not found:
-            raise RefusedError(f"the folder {path} has no files, or only ignored ones; leave it out")
+            raise RefusedError(
+                f"the folder {path} has no files, or only ignored ones; leave it out"
+            )
         if path.is_dir():
             _secrets.refuse(rules, found)
         for file in found:
