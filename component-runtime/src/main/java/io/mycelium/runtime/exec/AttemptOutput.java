@@ -2,6 +2,7 @@ package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.mask.SecretMask;
 import io.mycelium.runtime.supervisor.LineSplitter;
 import io.mycelium.runtime.supervisor.LogSpool;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a program's standard error into its log, and its standard output into a file or the log.
+ * Logged lines are masked.
  */
 final class AttemptOutput {
   private static final int MAX_LAST_LINES = 5;
@@ -30,13 +32,15 @@ final class AttemptOutput {
   private final StdoutFile stdout;
   private final boolean logsStdout;
   private final long maxBytes;
+  private final SecretMask mask;
   private final Consumer<String> log;
   private final Deque<String> lastError = new ConcurrentLinkedDeque<>();
   private final Deque<String> lastPrinted = new ConcurrentLinkedDeque<>();
   private CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
   private volatile @Nullable AttemptException failure;
 
-  AttemptOutput(TaskInvocation attempt, long maxBytes) {
+  AttemptOutput(TaskInvocation attempt, SecretMask mask, long maxBytes) {
+    this.mask = mask;
     this.stdout = new StdoutFile(attempt.folders().root());
     // A logged line may become the reason of a failure, and a check's may show a secret.
     this.logsStdout = attempt.standing() && !attempt.isCheck();
@@ -68,8 +72,8 @@ final class AttemptOutput {
   private LogSpool spool(String stream, LongSupplier loggedLines, Deque<String> last)
       throws IOException {
     LogSpool spool =
-        LogSpool.open(stdout.attemptFolder(), stream, loggedLines, line -> log(line, last));
-    spool.readLogged(line -> remember(TerminalLine.shown(line), last));
+        LogSpool.open(stdout.attemptFolder(), stream, loggedLines, mask, line -> log(line, last));
+    spool.readLogged(line -> remember(TerminalLine.masked(line, mask), last));
     return spool;
   }
 
@@ -133,7 +137,7 @@ final class AttemptOutput {
   }
 
   private void readLog(InputStream from, Deque<String> last) {
-    LineSplitter lines = new LineSplitter(line -> log(line, last));
+    LineSplitter lines = new LineSplitter(() -> mask, line -> log(line, last));
     byte[] buffer = new byte[8 << 10];
     try (from) {
       for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
@@ -147,7 +151,7 @@ final class AttemptOutput {
   }
 
   private void log(String line, Deque<String> last) {
-    String text = TerminalLine.shown(line);
+    String text = TerminalLine.masked(line, mask);
     remember(text, last);
     log.accept(text);
   }

@@ -11,12 +11,15 @@ import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.UsageMeter;
 import io.mycelium.runtime.context.SlotDirectory;
+import io.mycelium.runtime.mask.MaskFile;
+import io.mycelium.runtime.mask.SecretMask;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +69,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile BooleanSupplier stateStaysEmpty = () -> true;
   private boolean hasUsedState;
   private boolean hasSecrets;
+  private SecretMask mask = SecretMask.NONE;
 
   ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
     this.slot = slot;
@@ -153,13 +157,16 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     try (AttemptSettings _ =
         new AttemptSettings(slot.request().facilities(), invocation, folders.secrets())) {
+      // Secrets come from the journal, whose outage must not fail a check.
+      if (!resumes && !invocation.isCheck()) {
+        writeSecrets(folders.secrets());
+      }
+      if (hasSecrets) {
+        mask = new MaskFile(invocation.folders().root()).read();
+      }
       if (resumes) {
         return supervise(
             AttemptProcess.adopt(slot, invocation, supervision.orElseThrow()), folders);
-      }
-      // Secrets come from the journal, whose outage must not fail a check.
-      if (!invocation.isCheck()) {
-        writeSecrets(folders.secrets());
       }
       new WorkingFolder(slot, folders).prepare();
       return invocation.listener().isBatched()
@@ -216,14 +223,17 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private void writeSecrets(Path folder) throws IOException {
     Object port = slot.request().facilities().ports().provided().get(Facility.SECRETS);
     if (port instanceof SecretPort secrets) {
+      List<byte[]> values = new ArrayList<>();
       for (String name : secrets.names()) {
         Optional<byte[]> value = secrets.read(name);
         if (value.isPresent()) {
           hasSecrets = true;
           supervision.ifPresent(Supervision::noteSecrets);
           Files.write(folder.resolve(name), value.get());
+          values.add(value.get());
         }
       }
+      new MaskFile(invocation.folders().root()).write(values);
     }
   }
 
@@ -258,7 +268,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
                         folders.overlay()))
                 .toList(),
             invocation.listener()::outOfRoom);
-    AttemptOutput output = new AttemptOutput(invocation, slot.node().programs().maxDiskBytes());
+    AttemptOutput output =
+        new AttemptOutput(invocation, mask, slot.node().programs().maxDiskBytes());
     UsageMeter meter = new UsageMeter(child.held(), nanos);
     boolean drained;
     boolean onlyHelpers;
@@ -379,8 +390,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
     text.append(measured.hint(status, lastLine));
     text.append(WorkingFolder.hint(slot.spec(), lastLine));
     slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLines)));
-    // The reason is stored in an event, and the line might show a secret.
-    if (!lastLine.isEmpty() && !hasSecrets) {
+    // The reason is stored in an event, so the line must have been masked.
+    if (!lastLine.isEmpty() && (!hasSecrets || !mask.isEmpty())) {
       text.append(": ").append(FailureText.cut(lastLine.strip(), MAX_QUOTED_LENGTH));
     }
     return text.toString();

@@ -3,8 +3,15 @@ package io.mycelium.runtime.exec;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mycelium.api.TaskContext;
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.mask.MaskFile;
+import io.mycelium.runtime.mask.SecretMask;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +54,36 @@ public record StdoutFile(Path attemptFolder) {
   /** Whether the output is too large for a result. */
   public boolean isLarge() {
     return isLarge(sizeBytes());
+  }
+
+  /**
+   * Masks the secrets in an output that is no result, and so is shown with the log. If that fails,
+   * the output is deleted.
+   */
+  public void mask() throws IOException {
+    try {
+      SecretMask mask = new MaskFile(attemptFolder).read();
+      if (!mask.isEmpty() && copy(mask, OutputStream.nullOutputStream())) {
+        // A new file, since a link to this one may be a stored output already.
+        AtomicFile.replace(
+            path(),
+            draft -> {
+              try (OutputStream masked = new FileOutputStream(draft.toFile())) {
+                var _ = copy(mask, masked);
+              }
+            });
+      }
+    } catch (IOException e) {
+      Files.deleteIfExists(path());
+      throw new IOException("its secrets could not be masked: " + e.getMessage(), e);
+    }
+  }
+
+  /** Uses no channel, which a cancellation's interrupt would close. */
+  private boolean copy(SecretMask mask, OutputStream to) throws IOException {
+    try (InputStream from = new FileInputStream(path().toFile())) {
+      return mask.copy(from, to);
+    }
   }
 
   /** The result of a program that has succeeded; a large one is added to the outputs instead. */

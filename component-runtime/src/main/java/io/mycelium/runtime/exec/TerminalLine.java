@@ -1,6 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.runtime.TerminalEscapes;
+import io.mycelium.runtime.mask.SecretMask;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +34,13 @@ public final class TerminalLine {
     }
     text.substring(from).codePoints().forEach(line::write);
     return line.flush().toString();
+  }
+
+  /** The same without secrets, also those that an escape interrupts or overwrites in part. */
+  public static String masked(String text, SecretMask mask) {
+    String masked = mask.apply(text);
+    String shown = shown(masked);
+    return shown.equals(masked) ? shown : mask.apply(shown);
   }
 
   private void write(int character) {

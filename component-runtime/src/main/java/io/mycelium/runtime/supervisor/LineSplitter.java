@@ -2,23 +2,28 @@ package io.mycelium.runtime.supervisor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.runtime.mask.SecretMask;
 import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Splits UTF-8 into lines. The lines do not depend on the parts in which the bytes arrive. */
 public final class LineSplitter {
-  /** Longer lines are split, between two characters. */
+  /** Longer lines are split, between two characters and outside of secrets. */
   public static final int MAX_LINE_LENGTH = 16_384;
 
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private final Supplier<SecretMask> mask;
   private final Consumer<String> lines;
   private int length;
 
   /** The bytes that the current character still lacks. */
   private int missing;
 
-  /** Passes each line on without its line end. */
-  public LineSplitter(Consumer<String> lines) {
+  /** Passes each line on without its line end, for the receiver to mask. */
+  public LineSplitter(Supplier<SecretMask> mask, Consumer<String> lines) {
+    this.mask = mask;
     this.lines = lines;
   }
 
@@ -36,7 +41,11 @@ public final class LineSplitter {
       if (isEnd || length + width > MAX_LINE_LENGTH) {
         line.write(bytes, from, i - from);
         from = isEnd ? i + 1 : i;
-        flush();
+        if (isEnd) {
+          flush();
+        } else {
+          split();
+        }
       }
       length += isEnd ? 0 : width;
       missing = leadingOnes <= 4 ? leadingOnes - 1 : 0;
@@ -54,6 +63,15 @@ public final class LineSplitter {
   /** The bytes of the line that has not ended yet. */
   int pendingBytes() {
     return line.size();
+  }
+
+  private void split() {
+    byte[] full = line.toByteArray();
+    int end = mask.get().safeEnd(full);
+    line.reset();
+    line.write(full, 0, end);
+    flush();
+    add(Arrays.copyOfRange(full, end, full.length), full.length - end);
   }
 
   private void flush() {

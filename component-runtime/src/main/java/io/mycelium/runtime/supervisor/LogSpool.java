@@ -3,11 +3,13 @@ package io.mycelium.runtime.supervisor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.runtime.confinement.ProcFile;
+import io.mycelium.runtime.mask.SecretMask;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -39,16 +41,20 @@ public final class LogSpool {
 
   private final Path positionFile;
   private final LongSupplier loggedLines;
+  private final SecretMask mask;
   private final LineSplitter splitter;
   private Position next = new Position(0, 0);
   private Position lineStart = next;
   private long skippedLines;
 
-  private LogSpool(Path positionFile, LongSupplier loggedLines, Consumer<String> log) {
+  private LogSpool(
+      Path positionFile, LongSupplier loggedLines, SecretMask mask, Consumer<String> log) {
+    this.mask = mask;
     this.positionFile = positionFile;
     this.loggedLines = loggedLines;
     this.splitter =
         new LineSplitter(
+            () -> mask,
             line -> {
               if (skippedLines > 0) {
                 skippedLines--;
@@ -72,11 +78,13 @@ public final class LogSpool {
 
   /**
    * Continues a stream where the last JVM has stopped. Open both before anything else is logged.
+   *
+   * @param mask the one that the receiver applies to the lines
    */
   public static LogSpool open(
-      Path attempt, String stream, LongSupplier loggedLines, Consumer<String> log)
+      Path attempt, String stream, LongSupplier loggedLines, SecretMask mask, Consumer<String> log)
       throws IOException {
-    LogSpool spool = new LogSpool(attempt.resolve(FOLDER, stream), loggedLines, log);
+    LogSpool spool = new LogSpool(attempt.resolve(FOLDER, stream), loggedLines, mask, log);
     spool.recover();
     return spool;
   }
@@ -128,13 +136,18 @@ public final class LogSpool {
     return block;
   }
 
-  /** Passes on the latest lines that are logged already; the first may lack its beginning. */
+  /** Passes on the latest lines that are logged already. */
   public void readLogged(Consumer<String> lines) throws IOException {
     long end = lineStart.offset();
-    byte[] block = read(new Position(lineStart.file(), Math.max(0, end - BLOCK_BYTES)), end);
-    LineSplitter latest = new LineSplitter(lines);
-    latest.add(block, block.length);
-    latest.finish();
+    Position from = new Position(lineStart.file(), Math.max(0, end - BLOCK_BYTES));
+    byte[] block = read(from, end);
+    List<String> latest = new ArrayList<>();
+    LineSplitter again = new LineSplitter(() -> mask, latest::add);
+    again.add(block, block.length);
+    again.finish();
+    // The first line may lack its beginning, and with it that of a secret.
+    boolean mayShowSecret = !mask.isEmpty() && !from.equals(new Position(0, 0));
+    latest.stream().skip(mayShowSecret ? 1 : 0).forEach(lines);
   }
 
   /** Logs all the rest, once the watcher has exited. */
@@ -152,9 +165,12 @@ public final class LogSpool {
     save(loggedLines.getAsLong() - skippedLines);
     step.run();
     long oldest = lineStart.file();
-    if (splitter.pendingBytes() <= next.offset()) {
-      lineStart = new Position(next.file(), next.offset() - splitter.pendingBytes());
+    long file = next.file();
+    long offset = next.offset() - splitter.pendingBytes();
+    while (offset < 0 && file > oldest) {
+      offset += file(--file).length();
     }
+    lineStart = new Position(file, offset);
     save(skippedLines > 0 ? loggedLines.getAsLong() - skippedLines : BETWEEN_BLOCKS);
     for (long number = oldest; number < lineStart.file(); number++) {
       Files.deleteIfExists(file(number).toPath());

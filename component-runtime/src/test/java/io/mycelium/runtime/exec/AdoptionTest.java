@@ -105,6 +105,25 @@ final class AdoptionTest extends SupervisedPrograms {
     assertThat(adopted.log()).hasSize(20_001);
   }
 
+  @Test
+  void secret_isMaskedAfterAnAdoption_althoughItWasChangedAndDeleted() throws IOException {
+    SupervisedFolder found =
+        orphan(
+            "key=$(cat $MYCELIUM_SECRETS/key); printf 'up\\nkey s3c' >&2; until [ -e $MYCELIUM_STATE/stop ]; do sleep 0.02; done; echo ret $key >&2; exit 3",
+            LONG,
+            LONG);
+    assertThat(SupervisedFolder.pauseAll(List.of(found))).isEmpty();
+    stop();
+    soon(() -> !found.hasProcesses());
+    assertThat(found.path().resolve("secrets")).isEmptyDirectory();
+    node.secrets.put("key", "changed");
+
+    ProgramFixture.Attempt adopted = adopt(found);
+
+    assertThat(adopted.text()).endsWith("status 3: key *** ***");
+    assertThat(adopted.log()).containsExactly("up", "key *** ***");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -178,7 +178,7 @@ abstract class ProgramContract {
   }
 
   @Test
-  void failure_hasTheStatus_andTheLastLineUnlessThereAreSecrets() throws IOException {
+  void failure_hasTheStatus_andTheLastLineWithoutSecrets() throws IOException {
     LoadedSlot slot = node.script("echo said; echo no such book >&2; exit 3");
     ProgramFixture.Attempt attempt = node.start(slot, "");
     assertThat(attempt.text())
@@ -186,9 +186,25 @@ abstract class ProgramContract {
     assertThat(attempt.log()).containsExactly("no such book");
     assertThat(new StdoutFile(attempt.folders().root()).path()).hasContent("said");
     node.secrets.put("token", "book");
-    assertThat(node.start(slot, "").text()).endsWith("status 3");
+    assertThat(node.start(slot, "").text()).endsWith("status 3: no such ***");
     assertThat(node.run("kill -SEGV $$").text()).endsWith("status 139 (signal 11)");
     assertThat(node.run("exit 141").text()).contains("status 141 (signal 13)", "such as head");
+  }
+
+  @Test
+  void secret_isMaskedInTheLog_ofAReplicaAndOfEachItemOfABatch() throws IOException {
+    node.secrets.put("token", "made-up");
+    LoadedSlot slot = node.script("cat $MYCELIUM_SECRETS/token >&2; cat $MYCELIUM_SECRETS/token");
+    node.items.add("second");
+    ProgramFixture.Attempt batch = node.start(slot, "");
+    assertThat(batch.text()).as("a result").isEqualTo("made-up");
+    assertThat(batch.log()).containsOnly("***");
+
+    node.items.clear();
+    node.standing = true;
+    ProgramFixture.Attempt replica = node.start(slot, "");
+    assertThat(replica.text()).isEmpty();
+    assertThat(replica.log()).containsExactly("***", "***");
   }
 
   @Test

@@ -18,6 +18,9 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.exec.KilledMarker;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.exec.TerminalLine;
+import io.mycelium.runtime.mask.MaskFile;
+import io.mycelium.runtime.mask.SecretMask;
 import io.mycelium.runtime.supervisor.LogSpool;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.File;
@@ -121,8 +124,10 @@ public final class AttemptStore {
   /** Logs the output that a program without an outcome has left in its folder. */
   static void logOutput(Path folder, AttemptLogs.Log log) {
     try {
-      LogSpool printed = LogSpool.open(folder, LogSpool.STDOUT, log::lines, log::append);
-      LogSpool errors = LogSpool.open(folder, LogSpool.STDERR, log::lines, log::append);
+      SecretMask mask = new MaskFile(folder).read();
+      Consumer<String> masked = line -> log.append(TerminalLine.masked(line, mask));
+      LogSpool printed = LogSpool.open(folder, LogSpool.STDOUT, log::lines, mask, masked);
+      LogSpool errors = LogSpool.open(folder, LogSpool.STDERR, log::lines, mask, masked);
       printed.finish();
       errors.finish();
     } catch (IOException e) {

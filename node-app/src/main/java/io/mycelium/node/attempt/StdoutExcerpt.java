@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.exec.TerminalLine;
+import io.mycelium.runtime.mask.MaskFile;
+import io.mycelium.runtime.mask.SecretMask;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -13,7 +15,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.function.Consumer;
 
-/** Copies the standard output of a program that has no result into its log. */
+/** Copies the standard output of a program that has no result into its log, masked. */
 final class StdoutExcerpt {
   /** Read at once; a multiple of the bytes in a line of Base64. */
   private static final int BLOCK_BYTES = 57 << 14;
@@ -46,7 +48,11 @@ final class StdoutExcerpt {
    * @param isOutput as in {@link #log}
    */
   static void keep(StdoutFile stdout, boolean isOutput, AttemptLogs.Log log) {
-    if (!log(stdout, isOutput, log)) {
+    boolean isWhole = log(stdout, isOutput, log);
+    if (stdout.sizeBytes() == 0) {
+      return;
+    }
+    if (!isWhole) {
       String attempt = String.valueOf(stdout.attemptFolder().getFileName());
       log.append(
           "(stdout has %d bytes; to get all: mycelium task output %s >FILE)"
@@ -68,6 +74,7 @@ final class StdoutExcerpt {
   /** The same into a part of a log. */
   static boolean log(StdoutFile stdout, boolean isOutput, long roomBytes, Consumer<String> log) {
     try {
+      stdout.mask();
       boolean isText = isText(stdout);
       if (isOutput && !isText) {
         return false;
@@ -115,11 +122,12 @@ final class StdoutExcerpt {
   private static void logRange(
       StdoutFile stdout, long from, long to, boolean isText, Consumer<String> log)
       throws IOException {
+    SecretMask mask = new MaskFile(stdout.attemptFolder()).read();
     long at = from;
     while (at < to) {
       byte[] block = read(stdout, at, (int) Math.min(BLOCK_BYTES, to - at));
       int end = isText && at + block.length < to ? endOfText(block) : block.length;
-      logLines(Arrays.copyOf(block, end), isText, log);
+      logLines(Arrays.copyOf(block, end), isText, mask, log);
       at += end;
     }
   }
@@ -136,9 +144,10 @@ final class StdoutExcerpt {
     return character == 0 ? block.length : character;
   }
 
-  private static void logLines(byte[] bytes, boolean isText, Consumer<String> log) {
+  private static void logLines(
+      byte[] bytes, boolean isText, SecretMask mask, Consumer<String> log) {
     if (isText) {
-      TerminalLine.shown(new String(bytes, UTF_8))
+      TerminalLine.masked(new String(bytes, UTF_8), mask)
           .lines()
           .forEach(
               line -> split(line, MAX_PART_CHARACTERS, part -> log.accept("(stdout) " + part)));

@@ -336,6 +336,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
       return false;
     }
     try {
+      stdout.mask();
       return (stdout.isLarge() || !StdoutExcerpt.isText(stdout))
           && stdout.addToOutputs().isPresent();
     } catch (IOException e) {

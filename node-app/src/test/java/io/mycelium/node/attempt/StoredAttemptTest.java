@@ -20,6 +20,7 @@ import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -340,6 +341,48 @@ class StoredAttemptTest {
     assertThat(logged(-1)).containsExactly("error", "(stdout) half");
     assertThat(folder).doesNotExist();
     assertThat(upkeep()).containsExactly(stdout("half\n"));
+  }
+
+  private void giveSecret() throws IOException {
+    new MaskFile(folder).write(List.of("made-up".getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Test
+  void recover_masksTheOutput_althoughTheSecretsAreDeleted() throws IOException {
+    startAndPrint("a made-up b\n").log("error");
+    giveSecret();
+    Files.writeString(
+        Files.createDirectory(folder.resolve("log")).resolve("stderr.0"), "+ key=made-up\n");
+
+    logs = logs();
+    AttemptStore.recover(root.resolve("attempts"), logs, Set.of());
+
+    assertThat(logged(-1)).containsExactly("error", "+ key=***", "(stdout) a *** b");
+    assertThat(upkeep()).containsExactly(stdout("a *** b\n"));
+  }
+
+  @Test
+  void stdout_ofAFailure_isMaskedAsAnOutputFileToo() throws IOException {
+    StoredAttempt attempt = startAndPrint("\0made-up");
+    giveSecret();
+
+    attempt.failed("no");
+
+    assertThat(end()).contains("no");
+    assertThat(runner.stored.getFirst().outputs()).containsExactly(stdout("\0***"));
+    assertThat(upkeep()).containsExactly(stdout("\0***"));
+  }
+
+  @Test
+  void stdout_withADamagedMask_isNotKept() throws IOException {
+    StoredAttempt attempt = startAndPrint("made-up");
+    Files.writeString(folder.resolve("mask"), "");
+
+    attempt.cancelled();
+
+    assertThat(end()).isEqualTo("cancelled");
+    assertThat(logged(-1)).singleElement().asString().contains("could not be masked");
+    assertThat(upkeep()).isEmpty();
   }
 
   @Test

@@ -1,10 +1,12 @@
 package io.mycelium.runtime.process.host;
 
+import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.TerminalEscapes;
 import io.mycelium.runtime.confinement.ProcessTree;
+import io.mycelium.runtime.mask.SecretMask;
+import io.mycelium.runtime.supervisor.LineSplitter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,10 +14,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The process of a slot, with its descendants and its output. */
 final class ChildProcess {
-  private static final int MAX_LINE_BYTES = 4096;
+  private static final int BUFFER_BYTES = 4096;
   private static final int SIGNALS = 128;
 
   /** How long to wait for the remaining output once all its processes have ended. */
@@ -48,7 +51,12 @@ final class ChildProcess {
    * @param lines receives its output, line by line
    */
   static ChildProcess start(
-      List<String> command, Path folder, String mark, Duration killLimit, Consumer<String> lines)
+      List<String> command,
+      Path folder,
+      String mark,
+      Duration killLimit,
+      Supplier<SecretMask> mask,
+      Consumer<String> lines)
       throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -63,30 +71,22 @@ final class ChildProcess {
         Thread.ofPlatform()
             .daemon()
             .name("output of process " + process.pid())
-            .unstarted(() -> child.print(process.getInputStream(), lines));
+            .unstarted(() -> child.print(process.getInputStream(), mask, lines));
     reader.start();
     return child;
   }
 
-  private void print(InputStream from, Consumer<String> lines) {
-    byte[] line = new byte[MAX_LINE_BYTES];
-    byte[] some = new byte[MAX_LINE_BYTES];
-    int length = 0;
+  private void print(InputStream from, Supplier<SecretMask> mask, Consumer<String> lines) {
+    LineSplitter splitter = new LineSplitter(mask, line -> print(mask.get().apply(line), lines));
+    byte[] some = new byte[BUFFER_BYTES];
     try (from) {
       for (int count = from.read(some); count >= 0; count = from.read(some)) {
-        for (int i = 0; i < count; i++) {
-          if (some[i] == '\n' || length == line.length) {
-            print(new String(line, 0, length, StandardCharsets.UTF_8), lines);
-            length = 0;
-          }
-          if (some[i] != '\n') {
-            line[length++] = some[i];
-          }
-        }
+        splitter.add(some, count);
       }
-    } catch (IOException closed) {
-      lastLine = length == 0 ? lastLine : new String(line, 0, length, StandardCharsets.UTF_8);
+    } catch (IOException _) {
+      // The pipe was closed with the process.
     } finally {
+      splitter.finish();
       printed.complete(null);
     }
   }
@@ -94,7 +94,7 @@ final class ChildProcess {
   private void print(String line, Consumer<String> lines) {
     String clean = TerminalEscapes.without(line).replaceAll("[\\p{Cntrl}]", " ").strip();
     if (!clean.isEmpty()) {
-      lastLine = clean;
+      lastLine = FailureText.cut(clean);
       lines.accept(clean);
     }
   }

@@ -13,6 +13,7 @@ import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
+import io.mycelium.runtime.mask.ReadSecrets;
 import io.mycelium.runtime.services.ServiceEndpoint;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
@@ -134,6 +135,7 @@ public final class ProcessTier implements Tier {
               folder,
               mark,
               settings.limits().kill(),
+              () -> ReadSecrets.maskOf(request.facilities()),
               line -> log.line(NodeFacilities.Level.INFO, "(printed) " + line));
       Confinement.Held held = hold(request, process, heap);
       ProcessSlot slot =

@@ -1,0 +1,110 @@
+package io.mycelium.runtime.mask;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
+import java.nio.charset.Charset;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The forms in which programs commonly print a value. Its strings have a character per byte. */
+final class SecretForms {
+  private static final String CONTROLS = "\007\b\t\013\f\r\033";
+  private static final String CONTROL_LETTERS = "abtvfrE";
+
+  /** For each byte, 1 if it {@linkplain #counts counts}, so that a scan needs no branch. */
+  private static final byte[] COUNTS = new byte[256];
+
+  static {
+    for (int each = 0; each < COUNTS.length; each++) {
+      boolean isQuoting = each == '\'' || each == '"' || each == '\\' || each == '$';
+      COUNTS[each] = (byte) (each == '\n' || (each > ' ' && !isQuoting) ? 1 : 0);
+    }
+  }
+
+  private SecretForms() {}
+
+  /**
+   * Whether a byte is compared. Quotes, backslashes, dollar signs and blanks are not, since shells
+   * and JSON add and remove them in many ways.
+   */
+  static boolean counts(byte each) {
+    return COUNTS[each & 0xff] == 1;
+  }
+
+  /** The bytes that {@linkplain #counts count}. */
+  static byte[] compared(byte[] text) {
+    byte[] kept = new byte[text.length];
+    int length = 0;
+    for (byte each : text) {
+      kept[length] = each;
+      length += COUNTS[each & 0xff];
+    }
+    return Arrays.copyOf(kept, length);
+  }
+
+  /** The compared bytes of each form. Each line of the value stands alone, as it does in a log. */
+  static Stream<byte[]> of(byte[] value) {
+    Stream<String> lines =
+        new String(value, ISO_8859_1)
+            .lines()
+            // A shell splits an unquoted value at its tabs before it quotes the words.
+            .flatMap(line -> Stream.of(line, line.replace('\t', ' ')))
+            .distinct()
+            .flatMap(SecretForms::ofLine);
+    return Stream.concat(lines, IntStream.range(0, 3).mapToObj(lead -> inBase64(value, lead)))
+        .distinct()
+        .map(form -> compared(form.getBytes(ISO_8859_1)));
+  }
+
+  private static Stream<String> ofLine(String line) {
+    return Stream.of(
+        line,
+        escaped(line, 0x7f),
+        escaped(line, 0xff),
+        inUrl(line),
+        decoded(line, UTF_8),
+        decoded(line, US_ASCII));
+  }
+
+  /** As a log has it, which replaces invalid bytes. Quoting may make all but ASCII invalid. */
+  private static String decoded(String line, Charset charset) {
+    return new String(new String(line.getBytes(ISO_8859_1), charset).getBytes(UTF_8), ISO_8859_1);
+  }
+
+  /** As within Bash's {@code $'...'}; the locale decides which bytes are printable. */
+  private static String escaped(String line, int lastPrintable) {
+    return line.chars()
+        .mapToObj(
+            each -> {
+              if (each >= ' ' && each != 0x7f && each <= lastPrintable) {
+                return Character.toString(each);
+              }
+              int named = CONTROLS.indexOf(each);
+              return named < 0 ? "\\%03o".formatted(each) : "\\" + CONTROL_LETTERS.charAt(named);
+            })
+        .collect(Collectors.joining());
+  }
+
+  private static String inUrl(String line) {
+    return URLEncoder.encode(line, ISO_8859_1)
+        .replace("+", "%20")
+        .replace("*", "%2A")
+        .replace("%7E", "~");
+  }
+
+  /** The characters that depend on the value alone if {@code lead} other bytes come before it. */
+  private static String inBase64(byte[] value, int lead) {
+    byte[] shifted = new byte[lead + value.length];
+    System.arraycopy(value, 0, shifted, lead, value.length);
+    int end = shifted.length * 4 / 3;
+    return Base64.getEncoder()
+        .encodeToString(shifted)
+        .substring(Math.min(Math.ceilDiv(lead * 4, 3), end), end);
+  }
+}

@@ -1,0 +1,136 @@
+package io.mycelium.runtime.mask;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.runtime.exec.TerminalLine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class SecretMaskTest {
+  private static SecretMask of(String... values) {
+    return SecretMask.of(Stream.of(values).map(value -> value.getBytes(UTF_8)).toList());
+  }
+
+  @Test
+  void apply_replacesEachSecret_alsoOverlappingOnes_andNothingElse() {
+    SecretMask mask = of("made-up", "up-token", "abc", "");
+
+    assertThat(mask.apply("made-up, é made-up-token; made-u abc YWJj"))
+        .isEqualTo("***, é ***; made-u abc YWJj");
+  }
+
+  @Test
+  void apply_masksEachLineOfAValue_butNoLoneBracket() {
+    SecretMask mask = of("{\r\n  \"key\": \"made-up\"\r\n}\r\n");
+
+    assertThat(mask.apply("{")).isEqualTo("{");
+    assertThat(mask.apply("{\"key\":\"made-up\"}")).isEqualTo("{\"***\"}");
+  }
+
+  @Test
+  void apply_knowsTheQuotingOfShellsJsonAndUrls() {
+    SecretMask mask = of("it's/a\\b \"c\"&d");
+
+    assertThat(
+            Stream.of(
+                "it'\\''s/a\\b \"c\"&d",
+                "it'\"'\"'s/a\\b \"c\"&d",
+                "it's\\/a\\\\b \\\"c\\\"&d",
+                "it%27s%2Fa%5Cb%20%22c%22%26d"))
+        .allSatisfy(form -> assertThat(mask.apply("<" + form + ">")).isEqualTo("<***>"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a:", "me:", "bob:"})
+  void apply_findsASecretWithinBase64(String user) {
+    String header = Base64.getEncoder().encodeToString((user + "made-up-token\n").getBytes(UTF_8));
+
+    assertThat(of("made-up-token").apply(header)).matches(".{0,6}\\*{3}.{0,6}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "QQQQ",
+        "QQ'QQ $QQ \\QQ \"QQ",
+        "QQ\tQQ",
+        "QQäQQ",
+        "QQä\tQQ\033QQ\001QQ",
+        "QQQQ\nQQ\tQQ\r\nQQQäQ",
+        "QQQQ QQ\nQQ'QQ"
+      })
+  void trace_ofBash_showsNoPartOfASecret(String secret) throws IOException {
+    for (String locale : List.of("C", "C.UTF-8")) {
+      ProcessBuilder bash =
+          new ProcessBuilder(
+                  "bash",
+                  "-xc",
+                  "s=$(cat); export t=\"<$s>\"; a=(\"$s\"); echo $s; [[ x == \"$s\" ]]; printf %q \"$s\"")
+              .redirectErrorStream(true);
+      bash.environment().put("LC_ALL", locale);
+      Process tracing = bash.start();
+      tracing.getOutputStream().write(secret.getBytes(UTF_8));
+      tracing.getOutputStream().close();
+      String trace = new String(tracing.getInputStream().readAllBytes(), UTF_8);
+
+      assertThat(trace).contains("Q");
+      assertThat(trace.lines().map(line -> TerminalLine.masked(line, of(secret))))
+          .noneMatch(line -> line.contains("Q"));
+    }
+  }
+
+  @Test
+  void secret_thatIsColouredOrOverwrittenInPart_isMasked() {
+    SecretMask mask = of("made-up-token");
+
+    assertThat(TerminalLine.masked("made-\033[31mup\033[m-token", mask)).isEqualTo("***");
+    assertThat(TerminalLine.masked("made-up-token\rx", mask)).isEqualTo("x**");
+  }
+
+  @Test
+  void copy_masksALongSecretAtEachDistanceFromABlocksEnd() throws IOException {
+    byte[] random = new byte[150];
+    new Random(1).nextBytes(random);
+    String secret = Base64.getEncoder().encodeToString(random);
+    SecretMask mask = of(secret);
+    for (int before = (64 << 10) - 300; before <= 64 << 10; before += 7) {
+      String filler = ".".repeat(before);
+      ByteArrayOutputStream masked = new ByteArrayOutputStream();
+
+      byte[] text = (filler + secret + "end").getBytes(UTF_8);
+      assertThat(mask.copy(new ByteArrayInputStream(text), masked)).isTrue();
+
+      assertThat(masked.toString(UTF_8).substring(before)).matches("\\*{3,6}end");
+    }
+  }
+
+  @Test
+  void file_holdsNoValue_andMasksAfterTheSecretsAreGone(@TempDir Path folder) throws IOException {
+    new MaskFile(folder).write(List.of("made-up-token".getBytes(UTF_8)));
+
+    assertThat(Files.readString(folder.resolve("mask"), ISO_8859_1)).doesNotContain("made");
+    assertThat(new MaskFile(folder).read().apply("a made-up-token")).isEqualTo("a ***");
+  }
+
+  @Test
+  void folder_ofAnOlderRelease_isMaskedByItsSecrets(@TempDir Path folder) throws IOException {
+    Path secrets = Files.createDirectory(folder.resolve("secrets"));
+    Files.writeString(secrets.resolve("token"), "made-up-token");
+    Files.writeString(secrets.resolve(".settings.json"), "plain");
+
+    assertThat(new MaskFile(folder).read().apply("plain made-up-token")).isEqualTo("plain ***");
+  }
+}
