@@ -1,20 +1,18 @@
 package io.mycelium.cli.bundle;
 
+import io.mycelium.cli.ignore.IgnoreFiles;
+import io.mycelium.cli.ignore.PathList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Finds the files of a bundle that its author may not mean to publish. */
 final class FolderNotes {
-  private static final int MAX_NAMED = 8;
-
   private FolderNotes() {}
 
   /** At most two lines: git-ignored files, and names in decomposed form. */
@@ -37,7 +35,7 @@ final class FolderNotes {
 
   /** Each ignored file, and each ignored folder with the number of its files. */
   private static List<String> gitIgnored(ProgramFiles content) throws IOException {
-    IgnoreRules git = IgnoreRules.ofGit(content.top());
+    IgnoreFiles git = IgnoreFiles.ofGit(content.top());
     Map<Path, Integer> counts = new TreeMap<>();
     Path last = null;
     for (Path file : content.tree().files().values()) {
@@ -63,18 +61,7 @@ final class FolderNotes {
 
   private static void add(List<String> notes, String sentence, List<String> paths) {
     if (!paths.isEmpty()) {
-      notes.add(sentence.replace("%s", listed(paths)));
+      notes.add(sentence.replace("%s", PathList.of(paths)));
     }
-  }
-
-  /** Names some of the paths, the least nested first. */
-  static String listed(List<String> paths) {
-    String named =
-        paths.stream()
-            .sorted(Comparator.comparingInt(path -> path.split("/(?! \\()", -1).length))
-            .limit(MAX_NAMED)
-            .collect(Collectors.joining(", "));
-    int more = paths.size() - MAX_NAMED;
-    return more > 0 ? "%s and %d more".formatted(named, more) : named;
   }
 }

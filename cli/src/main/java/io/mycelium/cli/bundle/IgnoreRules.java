@@ -1,29 +1,14 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.distribution.TextFile;
+import io.mycelium.cli.ignore.IgnoreFiles;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.text.Normalizer;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/**
- * The ignore files of a tree, with git's rules: the last matching line of the nearest file decides,
- * and nothing in an ignored folder is included again. Each file is read once.
- */
-public final class IgnoreRules {
-  /** The name of the files that list the paths to leave out of a bundle or an upload. */
-  public static final String FILE = ".myceliumignore";
-
+/** The ignore files of a program's folder, and the files that a bundle always or never has. */
+public final class IgnoreRules extends IgnoreFiles {
   /**
    * The data of version control, Python's caches, and the swap, lock and backup files of editors.
    */
@@ -31,34 +16,15 @@ public final class IgnoreRules {
       Pattern.compile(
           "\\.git|\\.hg|\\.svn|__pycache__|\\.DS_Store|\\..*\\.sw[a-p]|\\.#.*|#.*#|.*~");
 
-  private static final String GIT_FILE = ".gitignore";
-  private static final int MAX_FILE_BYTES = 1 << 20;
-
-  private final Path top;
-  private final String name;
-  private final boolean isProgram;
-  private final Map<Path, List<IgnorePattern>> patterns = new HashMap<>();
-
   private final Set<Path> leftOut = new HashSet<>();
 
-  private IgnoreRules(Path top, String name, boolean isProgram) {
-    this.top = top;
-    this.name = name;
-    this.isProgram = isProgram;
+  private IgnoreRules(Path top) {
+    super(top, FILE);
   }
 
   /** The rules of a program's folder for its bundle. Paths must begin with this one. */
   public static IgnoreRules ofProgram(Path top) {
-    return new IgnoreRules(top, FILE, true);
-  }
-
-  /** The rules of a folder of input files, which leave out nothing else but their own files. */
-  public static IgnoreRules ofInputs(Path top) {
-    return new IgnoreRules(top, FILE, false);
-  }
-
-  Path top() {
-    return top;
+    return new IgnoreRules(top);
   }
 
   /** Also leaves out these paths. */
@@ -67,113 +33,17 @@ public final class IgnoreRules {
     return this;
   }
 
-  /** Git's rules for a folder, from the files of the repository around it, if there is one. */
-  static IgnoreRules ofGit(Path folder) throws IOException {
-    Path root = folder;
-    while (root != null && !Files.exists(root.resolve(".git"))) {
-      root = root.getParent();
-    }
-    IgnoreRules rules = new IgnoreRules(root == null ? folder : root, GIT_FILE, false);
-    List<IgnorePattern> first = new ArrayList<>(read(rules.top.resolve(".git/info/exclude")));
-    first.addAll(read(rules.top.resolve(GIT_FILE)));
-    rules.patterns.put(rules.top, first);
-    return rules;
-  }
-
   /** Whether a file or folder of this name is never an input of a bundle. */
   public static boolean isLeftOut(Path file) {
     return LEFT_OUT.matcher(String.valueOf(file.getFileName())).matches();
   }
 
-  /** Whether a file or folder is ignored, given that the folders above it are not. */
+  @Override
   public boolean ignores(Path file, boolean isFolder) throws IOException {
-    if (file.equals(top)) {
-      return false;
-    }
-    if (name.equals(FILE) && file.endsWith(FILE)) {
+    if (!file.equals(top()) && (isLeftOut(file) || leftOut.contains(file))) {
       return true;
     }
-    if (isProgram) {
-      if (isLeftOut(file) || leftOut.contains(file)) {
-        return true;
-      }
-      if (ProgramFolder.FILES.stream().map(top::resolve).anyMatch(file::equals)) {
-        return false;
-      }
-    }
-    return lastLine(file, isFolder, _ -> true).filter(line -> !line.negated()).isPresent();
-  }
-
-  /** Whether a line with {@code !} names this file. One for all files of a folder does not. */
-  boolean allows(Path file) throws IOException {
-    return lastLine(file, false, line -> line.negated() && line.namesFiles()).isPresent();
-  }
-
-  private Optional<IgnorePattern> lastLine(
-      Path file, boolean isFolder, Predicate<IgnorePattern> counts) throws IOException {
-    Path folder = file;
-    while (!folder.equals(top)) {
-      folder = folder.resolveSibling("");
-      List<IgnorePattern> lines = patternsIn(folder);
-      String path = lines.isEmpty() ? "" : composed(folder.relativize(file).toString());
-      for (IgnorePattern line : lines.reversed()) {
-        if (counts.test(line) && line.matches(path, isFolder)) {
-          return Optional.of(line);
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  /** The highest ignored folder above a path, or else the path if it is ignored itself. */
-  public Optional<Path> highestIgnored(Path file) throws IOException {
-    Path each = top;
-    for (Path part : top.relativize(file)) {
-      each = each.resolve(part);
-      boolean isFolder =
-          Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS)
-              || Files.notExists(each, LinkOption.NOFOLLOW_LINKS);
-      if (ignores(each, isFolder)) {
-        return Optional.of(each);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private List<IgnorePattern> patternsIn(Path folder) throws IOException {
-    List<IgnorePattern> lines = patterns.get(folder);
-    if (lines == null) {
-      Path file = folder.resolve(name);
-      if (name.equals(FILE)
-          && Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-          && !Files.isRegularFile(file)) {
-        throw new IOException(
-            "%s is neither a file nor a link to one, so it would exclude nothing: replace it with a file, or delete it"
-                .formatted(file));
-      }
-      lines = read(file);
-      patterns.put(folder, lines);
-    }
-    return lines;
-  }
-
-  private static List<IgnorePattern> read(Path file) throws IOException {
-    if (!Files.isRegularFile(file)) {
-      return List.of();
-    }
-    if (Files.size(file) > MAX_FILE_BYTES) {
-      throw new IOException(
-          "%s has more than %d bytes: shorten it".formatted(file, MAX_FILE_BYTES));
-    }
-    // Git accepts comments in any encoding. An invalid byte of a pattern matches one of a name.
-    return composed(TextFile.lenient(Files.readAllBytes(file)))
-        .lines()
-        .flatMap(line -> IgnorePattern.parse(line).stream())
-        .toList();
-  }
-
-  /** On macOS, a name and its pattern may spell one accent in two ways. */
-  private static String composed(String text) {
-    return Normalizer.normalize(text, Normalizer.Form.NFC);
+    return ProgramFolder.FILES.stream().map(top()::resolve).noneMatch(file::equals)
+        && super.ignores(file, isFolder);
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.cli.bundle;
 
+import io.mycelium.cli.ignore.LikelySecrets;
 import io.mycelium.distribution.bundle.Pack;
 import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.distribution.bundle.ProgramVariables;

@@ -1,6 +1,6 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.bundle.IgnoreRules;
+import io.mycelium.cli.ignore.IgnoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public final class EmptyFolders {
 
   private static List<Path> below(Path folder) {
     try {
-      return LocalInputs.find(folder, IgnoreRules.ofInputs(folder), true).stream()
+      return LocalInputs.find(folder, IgnoreFiles.ofInputs(folder), true).stream()
           .map(empty -> LocalInputs.top(folder).resolve(folder.relativize(empty)))
           .toList();
     } catch (IOException e) {

@@ -1,7 +1,7 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.bundle.IgnoreRules;
-import io.mycelium.cli.bundle.LikelySecrets;
+import io.mycelium.cli.ignore.IgnoreFiles;
+import io.mycelium.cli.ignore.LikelySecrets;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi;
@@ -75,7 +75,7 @@ record FileGlob(Path base, List<String> names) {
     if (!WILDCARD.matcher(glob).find()) {
       return found;
     }
-    IgnoreRules rules = IgnoreRules.ofInputs(found.base);
+    IgnoreFiles rules = IgnoreFiles.ofInputs(found.base);
     List<Path> kept = new ArrayList<>();
     List<Path> secrets = new ArrayList<>();
     try {
@@ -94,7 +94,7 @@ record FileGlob(Path base, List<String> names) {
     if (kept.isEmpty()) {
       throw new RefusedException(
           "--each '%s' matches only secrets that %s leaves out; give another glob"
-              .formatted(glob, IgnoreRules.FILE));
+              .formatted(glob, IgnoreFiles.FILE));
     }
     return new FileGlob(
         found.base, kept.stream().map(file -> found.base.relativize(file).toString()).toList());

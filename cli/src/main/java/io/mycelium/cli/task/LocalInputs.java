@@ -1,8 +1,8 @@
 package io.mycelium.cli.task;
 
 import io.mycelium.api.FileLists;
-import io.mycelium.cli.bundle.IgnoreRules;
-import io.mycelium.cli.bundle.LikelySecrets;
+import io.mycelium.cli.ignore.IgnoreFiles;
+import io.mycelium.cli.ignore.LikelySecrets;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.fleet.api.NamedFile;
@@ -70,7 +70,7 @@ public record LocalInputs(SortedMap<String, Path> files) {
       throw new RefusedException("--file is empty; name a file or a folder");
     }
     Path top = top(path);
-    IgnoreRules rules = IgnoreRules.ofInputs(path);
+    IgnoreFiles rules = IgnoreFiles.ofInputs(path);
     List<Path> found = find(path, rules, false);
     if (found.isEmpty()) {
       throw new RefusedException(
@@ -98,7 +98,7 @@ public record LocalInputs(SortedMap<String, Path> files) {
    * The files that are not ignored, or else the empty folders, in their order. Stops just above the
    * limit of their number.
    */
-  static List<Path> find(Path path, IgnoreRules rules, boolean emptyFolders) throws IOException {
+  static List<Path> find(Path path, IgnoreFiles rules, boolean emptyFolders) throws IOException {
     List<Path> found = new ArrayList<>();
     Files.walkFileTree(
         path,

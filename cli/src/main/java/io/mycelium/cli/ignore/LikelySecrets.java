@@ -1,4 +1,4 @@
-package io.mycelium.cli.bundle;
+package io.mycelium.cli.ignore;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -51,7 +51,7 @@ public final class LikelySecrets {
   private LikelySecrets() {}
 
   /** Refuses the likely secrets among these files, unless a line of the rules allows them. */
-  public static void refuse(IgnoreRules rules, Collection<Path> files) throws IOException {
+  public static void refuse(IgnoreFiles rules, Collection<Path> files) throws IOException {
     Path top = rules.top();
     List<String> found = new ArrayList<>();
     for (Path file : files) {
@@ -66,8 +66,8 @@ public final class LikelySecrets {
                       + " Add a line for each to %2$s: '/%3$s' leaves it out, and '!/%3$s' allows"
                       + " it. To give a program a secret, use 'mycelium secret set'")
                   .formatted(
-                      FolderNotes.listed(found),
-                      top.resolve(IgnoreRules.FILE),
+                      PathList.of(found),
+                      top.resolve(IgnoreFiles.FILE),
                       found.getFirst().replaceAll("[*?\\[\\\\]", "\\\\$0"))));
     }
   }

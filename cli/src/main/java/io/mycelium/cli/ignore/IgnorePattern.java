@@ -1,4 +1,4 @@
-package io.mycelium.cli.bundle;
+package io.mycelium.cli.ignore;
 
 import java.util.Map;
 import java.util.Optional;
