@@ -2,6 +2,7 @@ package io.mycelium.runtime.mask;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.runtime.exec.TerminalLine;
@@ -12,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,9 +103,7 @@ final class SecretMaskTest {
 
   @Test
   void copy_masksALongSecretAtEachDistanceFromABlocksEnd() throws IOException {
-    byte[] random = new byte[150];
-    new Random(1).nextBytes(random);
-    String secret = Base64.getEncoder().encodeToString(random);
+    String secret = IntStream.range(100, 167).mapToObj(Integer::toString).collect(joining());
     SecretMask mask = of(secret);
     for (int before = (64 << 10) - 300; before <= 64 << 10; before += 7) {
       String filler = ".".repeat(before);
