@@ -68,6 +68,10 @@ record ShellCall(List<String> command, int shell) {
     return optionsEnd() < command.size() ? command.get(optionsEnd()) : "";
   }
 
+  String name() {
+    return command.get(shell);
+  }
+
   boolean isInline() {
     return optionsEnd() < command.size() && ProgramVariables.isShellScript(command, optionsEnd());
   }
@@ -80,7 +84,7 @@ record ShellCall(List<String> command, int shell) {
   /** The command with the options that it lacks to stop at the first failure. */
   List<String> strict() {
     List<String> added = new ArrayList<>();
-    if (!sets("errexit") && options().stream().noneMatch(is -> is.matches("-[a-zA-Z]*e.*"))) {
+    if (!setsErrexit()) {
       added.add("-e");
     }
     if (checksPipes() && !sets("pipefail")) {
@@ -96,12 +100,16 @@ record ShellCall(List<String> command, int shell) {
     return words;
   }
 
-  private boolean sets(String option) {
+  boolean setsErrexit() {
+    return sets("errexit") || options().stream().anyMatch(is -> is.matches("-[a-zA-Z]*e.*"));
+  }
+
+  boolean sets(String option) {
     int at = options().lastIndexOf(option);
     return at > 0 && options().get(at - 1).startsWith("-");
   }
 
-  private List<String> options() {
+  List<String> options() {
     return command.subList(shell + 1, optionsEnd());
   }
 

@@ -12,12 +12,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Makes the shell of an operation stop at the first failure. The options go into the signed
- * command, so they are part of the reuse key, nodes need not know of them, and child shells do not
- * inherit them.
+ * command, so they are part of the reuse key, and nodes need not know of them. Child shells do not
+ * inherit them, so a script of the folder that another one starts must have its own.
  *
  * @param isInFolder whether relative paths of the command name the component's files
  */
@@ -28,6 +29,10 @@ record ShellErrors(YamlField operation, ProgramFiles content, boolean isInFolder
   private static final String MOUNTED = "/mycelium/component/";
   private static final int MAX_SCRIPT_BYTES = 16 << 20;
   private static final Pattern BLANKS = Pattern.compile("\\s+");
+  private static final Pattern COMPUTED_FOLDER =
+      Pattern.compile("\\$(\\(.*\\)|\\{(?!MYCELIUM_).*\\}|(?!MYCELIUM_)\\w+)/");
+
+  private record Script(String name, String folder, ShellScript.Findings found) {}
 
   /** Whether these fields leave the shell's options alone; {@code usual} if they don't say. */
   static boolean areIgnored(YamlField parent, boolean usual) {
@@ -48,14 +53,107 @@ record ShellErrors(YamlField operation, ProgramFiles content, boolean isInFolder
   }
 
   private List<String> checked(ShellCall call) throws IOException {
-    if (!call.checksPipes()) {
-      if (call.isInline()) {
-        refusePipes("the inline script", call.operand(), call, new HashSet<>());
-      } else {
-        refusePipesOfFile(call.operand(), call, new HashSet<>());
+    ShellCall strict = new ShellCall(call.strict(), call.shell());
+    check(strict, "", "", new HashSet<>());
+    return operation.checked(() -> new Program.Operation(strict.command())).command();
+  }
+
+  /**
+   * Refuses a shell that passes over a failure in its script, or in one which that starts.
+   *
+   * @param origin the place where a script starts this shell; empty for the operation's own
+   * @param folder the folder of the script that starts it
+   */
+  private void check(ShellCall call, String origin, String folder, Set<List<String>> seen)
+      throws IOException {
+    if (call.isInline()) {
+      check(call, origin, new Script("the inline script", folder, parsed(call.operand())), seen);
+    } else {
+      checkFile(call, origin, resolved(call.operand(), folder), seen);
+    }
+  }
+
+  private void checkFile(ShellCall call, String origin, String word, Set<List<String>> seen)
+      throws IOException {
+    Optional<Path> file = file(word);
+    if (file.isEmpty()) {
+      return;
+    }
+    String name = content.top().relativize(file.get()).toString();
+    if (seen.add(List.of(name, call.name(), String.join(" ", call.options())))) {
+      String folder = name.contains("/") ? name.replaceFirst("/[^/]*$", "") : "";
+      check(
+          call, origin, new Script(name, folder, parsed(read(file.get(), MAX_SCRIPT_BYTES))), seen);
+    }
+  }
+
+  private void check(ShellCall call, String origin, Script script, Set<List<String>> seen)
+      throws IOException {
+    if (!origin.isEmpty()) {
+      requireOwnOptions(call, origin, script);
+    } else if (!call.checksPipes() && !script.found().pipeLines().isEmpty()) {
+      throw operation.refusal(
+          ("line %d of %s has a pipe, and sh succeeds even if a command before the '|' fails."
+                  + " Name bash instead, in the command or in the line #!. If your sh has the option, as"
+                  + " BusyBox does, write [sh, -o, pipefail, ...]. To ignore all failures but the"
+                  + " last command's, add '%s: ignore'")
+              .formatted(script.found().pipeLines().getFirst(), script.name(), FIELD));
+    }
+    if (origin.isEmpty()) {
+      for (String included : script.found().included()) {
+        checkFile(call, origin, resolved(included, script.folder()), seen);
       }
     }
-    return operation.checked(() -> new Program.Operation(call.strict())).command();
+    for (ShellScript.Command command : script.found().commands()) {
+      List<String> words = new ArrayList<>(command.words());
+      int program = ShellCall.program(words);
+      words.set(program, resolved(words.get(program), script.folder()));
+      Optional<ShellCall> child = ShellCall.in(words);
+      if (child.isEmpty() && file(words.get(program)).filter(Files::isExecutable).isPresent()) {
+        child = withInterpreter(words);
+      }
+      if (child.isPresent()) {
+        String place = "line %d of %s".formatted(command.line(), script.name());
+        check(child.get(), place, script.folder(), seen);
+      }
+    }
+  }
+
+  private void requireOwnOptions(ShellCall call, String origin, Script script) {
+    List<ShellCall> options = new ArrayList<>(List.of(call));
+    script.found().commands().stream()
+        .filter(command -> command.words().getFirst().equals("set"))
+        .forEach(command -> options.add(new ShellCall(command.words(), 0)));
+    boolean passesOverFailure =
+        script.found().pipeLines().isEmpty()
+            ? script.found().commands().size() > 1
+                && options.stream().noneMatch(ShellCall::setsErrexit)
+            : options.stream().noneMatch(ShellCall::setsErrexit)
+                || options.stream().noneMatch(each -> each.sets("pipefail"));
+    if (passesOverFailure) {
+      throw operation.refusal(
+          ("%s starts %s in a shell of its own, which goes on after a failure."
+                  + " Start it with '%s'. If it handles its failures itself, add '%s: ignore'")
+              .formatted(
+                  origin,
+                  script.name(),
+                  script.found().pipeLines().isEmpty()
+                      ? call.name() + " -e"
+                      : "bash -e -o pipefail",
+                  FIELD));
+    }
+  }
+
+  private ShellScript.Findings parsed(String script) {
+    return operation.checked(() -> ShellScript.read(script));
+  }
+
+  /** Takes a variable or a substitution at the start of a path for the script's own folder. */
+  private static String resolved(String word, String folder) {
+    Matcher start = COMPUTED_FOLDER.matcher(word);
+    return start.lookingAt()
+        ? "./" + (folder.isEmpty() ? "" : folder + "/") + word.substring(start.end())
+        : word;
   }
 
   /** The call that the system makes of a command whose program is a shell script of the folder. */
@@ -80,31 +178,6 @@ record ShellErrors(YamlField operation, ProgramFiles content, boolean isInFolder
       return BLANKS.splitAsStream(start.substring(2).replaceFirst("(?s)\n.*", "").strip()).toList();
     }
     return start.contains("\0") ? List.of() : List.of("/bin/sh");
-  }
-
-  private void refusePipesOfFile(String word, ShellCall call, Set<Path> seen) throws IOException {
-    Optional<Path> file = file(word);
-    if (file.isPresent() && seen.add(file.get())) {
-      String name = content.top().relativize(file.get()).toString();
-      refusePipes(name, read(file.get(), MAX_SCRIPT_BYTES), call, seen);
-    }
-  }
-
-  private void refusePipes(String name, String script, ShellCall call, Set<Path> seen)
-      throws IOException {
-    ShellScript.Findings found = operation.checked(() -> ShellScript.read(script));
-    if (!found.pipeLines().isEmpty()) {
-      throw operation.refusal(
-          ("line %d of %s has a pipe, and sh succeeds even if a command before the '|' fails."
-                  + " Name bash instead, in the command or in the line #!. If your sh has the option, as"
-                  + " BusyBox does, write [sh, -o, pipefail, ...]. To ignore all failures but the"
-                  + " last command's, add '%s: ignore'")
-              .formatted(found.pipeLines().getFirst(), name, FIELD));
-    }
-    String folder = call.operand().contains("/") ? call.operand().replaceFirst("/[^/]*$", "") : ".";
-    for (String included : found.included()) {
-      refusePipesOfFile(included.replace("$(dirname $0)", folder), call, seen);
-    }
   }
 
   /** The published file that a word of the command names. */

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a POSIX shell script far enough to find its pipelines and the files that it includes. It
- * reports no syntax errors, and does not look into the strings of {@code eval} and {@code trap}.
+ * Reads a POSIX shell script far enough to find its pipelines and its commands. It reports no
+ * syntax errors, and does not look into the strings of {@code eval} and {@code trap}.
  */
 final class ShellScript {
   private static final int MAX_DEPTH = 200;
@@ -19,18 +19,35 @@ final class ShellScript {
   private static final Pattern BLANKS = Pattern.compile("(?:[ \t]|\\\\\n)*+(?:#[^\n]*+)?");
   private static final Pattern OPERATOR =
       Pattern.compile("\\|\\||&&|;[;&]|<<[-<]?|>[|&>]|<[&>]|[\n;&|()<>]");
+  private static final Pattern NO_PROGRAM = Pattern.compile("(?s)\\w+=.*|exec|fi|done|\\}");
+  private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"[^\"]*+\"");
   private static final Set<String> LIST_ENDS = Set.of(END, ")", ";;", ";&");
   private static final Set<String> SEPARATORS = Set.of("\n", ";", "&", "&&", "||", "|", "(");
   private static final Set<String> BEFORE_COMMAND =
       Set.of("if", "then", "elif", "else", "while", "until", "do", "{", "!");
 
   /**
-   * The pipes and includes of a script.
+   * The pipes and the simple commands of a script.
    *
    * @param pipeLines the line of each pipe, counted from 1
-   * @param included the argument of each {@code .} command, without its quotes
    */
-  record Findings(List<Integer> pipeLines, List<String> included) {}
+  record Findings(List<Integer> pipeLines, List<Command> commands) {
+    /** The argument of each {@code .} command. */
+    List<String> included() {
+      return commands.stream()
+          .map(Command::words)
+          .filter(words -> words.size() > 1 && words.getFirst().equals("."))
+          .map(words -> words.get(1))
+          .toList();
+    }
+  }
+
+  /**
+   * A simple command.
+   *
+   * @param words without their quotes, and without the assignments before them
+   */
+  record Command(int line, List<String> words) {}
 
   private record HereDocument(String delimiter, boolean stripsTabs, boolean expands) {}
 
@@ -65,16 +82,23 @@ final class ShellScript {
   private String commands() {
     descend();
     boolean isFirst = true;
+    List<String> words = new ArrayList<>();
     String token = next();
     while (!LIST_ENDS.contains(token) && !(isFirst && token.equals("esac"))) {
       if (token.equals("|")) {
         found.pipeLines().add(line);
+        words = new ArrayList<>();
       } else if (token.equals("(")) {
         var _ = commands();
       } else if (isFirst && token.equals("case")) {
         branches();
-      } else if (isFirst && token.equals(".")) {
-        found.included().add(unquoted(next()));
+      } else if (SEPARATORS.contains(token) || (isFirst && BEFORE_COMMAND.contains(token))) {
+        words = new ArrayList<>();
+      } else if (!words.isEmpty() || !NO_PROGRAM.matcher(token).matches()) {
+        if (words.isEmpty()) {
+          found.commands().add(new Command(line, words));
+        }
+        words.add(unquoted(token));
       }
       isFirst = SEPARATORS.contains(token) || (isFirst && BEFORE_COMMAND.contains(token));
       token = next();
@@ -232,6 +256,8 @@ final class ShellScript {
   }
 
   private static String unquoted(String word) {
-    return word.replaceAll("[\"'\\\\]", "");
+    return QUOTED.matcher(word).matches()
+        ? word.substring(1, word.length() - 1)
+        : word.replaceAll("[\"'\\\\]", "");
   }
 }

@@ -78,7 +78,7 @@ final class ShellErrorsTest {
 
   @Test
   void script_keepsItsArguments_andItsChildShellsKeepTheirOptions() throws Exception {
-    script("a", "#!/bin/bash\n[ \"$0 $1 $2\" = './a -c x' ]\nbash -c 'false | true; false; true'");
+    script("a", "#!/bin/bash\n[ \"$0 $1 $2\" = './a -c x' ]\n$BASH -c 'false | true; false; true'");
 
     assertThat(statusOf("", "command: [./a, -c, x]")).isZero();
   }
@@ -142,6 +142,51 @@ final class ShellErrorsTest {
     script("lib", "b | c");
 
     assertThatThrownBy(() -> signed("", "command: [sh, a]")).hasMessageContaining("line 1 of lib");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '~',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          sh lib                           ~ false | true              ~ bash -e -o pipefail lib
+          bash -e lib >/dev/null           ~ false | true              ~ bash -e -o pipefail lib
+          bash lib                         ~ set -e; false | true      ~ bash -e -o pipefail lib
+          A=1 exec ./lib                   ~ #!/bin/sh\\nfalse; true    ~ /bin/sh -e ./lib
+          x=$(sh "$(dirname "$0")/lib")    ~ false; true               ~ x=$(sh -e lib)
+          d=.; "$d"/lib                    ~ false; true               ~ /bin/sh -e ./lib
+          echo | xargs sh -c 'false | :'   ~ :                         ~ echo | xargs bash -e -o pipefail -c 'false | :'
+          """)
+  void childShell_thatPassesOverAFailure_isRefused_andTheRemedyWorks(
+      String call, String child, String remedy) throws Exception {
+    script("lib", child);
+    script("a", "\n" + call);
+    assertThatThrownBy(() -> signed("", "command: [bash, a]"))
+        .hasMessageContainingAll("line 2 of a starts", "shell-errors: ignore")
+        .message()
+        .matches(text -> remedy.contains(text.replaceAll("(?s).*Start it with '(.*?)'.*", "$1")));
+    assertThat(statusOf("", "command: [bash, a], shell-errors: ignore")).isZero();
+
+    script("a", remedy);
+    assertThat(statusOf("", "command: [bash, a]")).isNotZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "#!/bin/bash\nset -euo pipefail\nfalse | true",
+        "#!/bin/bash\nset -o errexit\nset -o pipefail\nfalse | true",
+        "#!/bin/sh -e\nfalse; true",
+        "#!/bin/sh\nexec false",
+        "#!/bin/sh\nsh -c 'grep -E \"a|b\" /dev/null'",
+        "#!/bin/sh\nset -e; [ $# = 0 ]; ./lib again"
+      })
+  void childShell_thatStopsAtAFailure_isAccepted(String child) throws Exception {
+    script("lib", child);
+    script("a", "./lib");
+
+    assertThat(statusOf("", "command: [bash, a]")).isEqualTo(1);
   }
 
   @Test
