@@ -181,6 +181,11 @@ final class HeaderSearch {
       return Line.refusal(1, "the sheet is empty; write a header, and a row for each item");
     }
     String column = closest.missing(layout.columns()).getFirst();
+    if (closest.filled().size() == 1 && closest.first().matches("(?s).*(\\S[,;\t]|\\S  +\\S).*")) {
+      return closest.refusal(
+          "the header is the single cell %s; put a comma, semicolon or tab between the cells, and no quotes around a whole line"
+              .formatted(shown(closest.first())));
+    }
     Spelling spelling = layout.spelling();
     return closest.refusal(
         "the header has no column %s, only %s; add it after a comma, semicolon or tab, or choose another column with %s"

@@ -104,7 +104,8 @@ final class Table {
               .formatted(
                   counts,
                   isShort
-                      ? "add %s for each empty cell, or remove the line".formatted(delimiter)
+                      ? "add %s in the place of each missing cell, or remove the line"
+                          .formatted(delimiter)
                       : quote + ", or remove the surplus cell"));
     }
     if (!isShort) {

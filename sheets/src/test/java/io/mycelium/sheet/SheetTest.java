@@ -184,6 +184,8 @@ class SheetTest {
         Arguments.of("sample,fq\n,,\n", "line 1: no row follows"),
         Arguments.of("Title\nid;fq\na;x", "line 2: the header has no column 'sample', only 'id'"),
         Arguments.of("sample,fq1\na,x", "line 1: the header has no column 'fq'"),
+        Arguments.of("\"sample,fq\"\n\"a,x\"", "line 1: the header is the single cell 'sample,fq'"),
+        Arguments.of("sample  fq\na       x", "line 1: the header is the single cell"),
         Arguments.of("id,x\nsample,fq\na,x", "line 1: the header is ambiguous"),
         Arguments.of("sample,fq\na,x\nSample,fq\n", "line 3: the header is ambiguous"),
         Arguments.of("sample,fq\nsample;fq\na;x", "line 1: the delimiter is ambiguous"),
