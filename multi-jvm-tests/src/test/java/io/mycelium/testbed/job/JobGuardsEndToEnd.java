@@ -331,6 +331,11 @@ final class JobGuardsEndToEnd {
     assertThat(refused("job status filed --wait")).contains("2 failed", "mycelium.conf");
     assertThat(done("job retry filed --wait")).doesNotContain("warning");
     assertThat(done("task output job.filed.2 --result")).contains("file");
+
+    String again = "run filed main --each-line WORK/pair --job filed --where file=changed";
+    done(again);
+    done("config set filed:mode other");
+    assertThat(refused(again)).contains("has results of other live settings");
   }
 
   @Test

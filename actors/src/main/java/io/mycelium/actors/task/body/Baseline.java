@@ -74,8 +74,7 @@ public record Baseline(
 
   /** The reason for a failure of work whose baseline can't be kept, with the remedy. */
   public static String lost(String why) {
-    return why
-        + "; a job or a run keeps the releases and settings of its start, so to take the current ones, start it again, or retry it as a whole with 'job retry JOB' or 'task retry RUN'";
+    return why + "; 'job retry JOB' or 'task retry RUN' takes the current releases and settings";
   }
 
   /** The release of the task's own component, and then the dependencies. */

@@ -85,6 +85,12 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
 
   private Resource submitAgain(JobName name, JobPlan asked, JobPlan stored, Submitter by) {
     requireContent(name, jobs.items(stored));
+    if (jobs.require(name).items().succeeded() > 0 && recipes.hasOtherSettings(stored)) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "job %s already exists, and has results of other live settings; choose another name, or fetch them with 'mycelium job output %s'"
+              .formatted(name, name));
+    }
     JobPlan again = repeated(plans.repeated(asked, stored).orElse(asked), stored);
     return order(name, replyTo -> new JobCommand.Submit(again, by, replyTo));
   }

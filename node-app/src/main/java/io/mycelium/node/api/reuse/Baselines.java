@@ -109,12 +109,17 @@ public final class Baselines {
                 .skip(1)
                 .map(each -> new Need(each.component(), VersionRange.exactly(each.version())))
                 .toList(),
-            settings.getValue().entrySet().stream()
-                .collect(Collectors.toMap(each -> each.getKey().toString(), Map.Entry::getValue)));
+            byName(settings.getValue()));
     for (ComponentId each : components) {
       baseline = baseline.withFile(each, Recipe.digest(context.live().ownValues(each)));
     }
     return new Current(releases, settings.getValue(), isKept ? baseline : null);
+  }
+
+  /** Live settings in the form that a baseline has. */
+  static Map<String, String> byName(Map<SettingId, String> settings) {
+    return settings.entrySet().stream()
+        .collect(Collectors.toMap(each -> each.getKey().toString(), Map.Entry::getValue));
   }
 
   /** Refuses the tasks of a recipe if one of its releases is withdrawn or rolled back. */

@@ -72,6 +72,19 @@ public record Recipes(
         : plan.withRecipe(of(need.component(), need.range(), work.operation()));
   }
 
+  /** Whether a job's live settings are no longer the current ones; false if it has kept none. */
+  public boolean hasOtherSettings(JobPlan plan) {
+    Baseline baseline =
+        plan.recipe() == null ? plan.template().baseline() : plan.recipe().baseline();
+    if (baseline == null) {
+      return false;
+    }
+    ComponentId component = plan.template().loads().getFirst().component();
+    Map<SettingId, String> now =
+        baselines.timeline(components(component, baseline)).lastEntry().getValue();
+    return !Baseline.live(baseline.settings()).equals(Baselines.byName(now));
+  }
+
   /** The digest of the settings of a recipe's components from each time on. */
   public NavigableMap<Long, Digest> settings(Recipe recipe) {
     List<ComponentId> components = components(recipe.component(), recipe.baseline());
