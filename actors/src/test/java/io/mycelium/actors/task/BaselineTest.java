@@ -10,7 +10,6 @@ import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,38 +21,11 @@ final class BaselineTest {
       new NetworkTask.Need(new ComponentId("library"), VersionRange.exactly(VERSION));
   private static final NetworkTask TASK =
       Tasks.search().withBaseline(new Baseline(VERSION, false, List.of(LIBRARY), Map.of()));
-  private static final NetworkTask ROLLED_BACK =
-      new NetworkTask.RunComponent(Tasks.ROLLED_BACK, VersionRange.ANY, Tasks.work("main"))
-          .withBaseline(new Baseline(VERSION, false, List.of(), Map.of()));
 
   @Test
   void baseline_fixesTheVersion_butMakesNoOtherTask() {
     assertThat(TASK.loads().getFirst().range()).isEqualTo(VersionRange.exactly(VERSION));
     assertThat(BodyDigest.of(TASK)).isEqualTo(BodyDigest.of(Tasks.search()));
-  }
-
-  @Test
-  void rolledBackRelease_isNotPlaced() {
-    FleetView view = Tasks.fleet(List.of(Tasks.facts(Tasks.node(1))), Tasks.ROLLED_BACK);
-
-    assertThat(Placement.of(Tasks.TASK, ROLLED_BACK, view, Set.of()))
-        .isInstanceOf(Placement.Nowhere.class);
-    assertThat(Placement.of(Tasks.TASK, ROLLED_BACK.withBaseline(null), view, Set.of()))
-        .isInstanceOf(Placement.Here.class);
-  }
-
-  @Test
-  void rolledBackRelease_failsAWaitingTask_onceTheRulesAreYoungerThanItsWait() {
-    FleetView.ReleaseView view = Tasks.fleet(List.of(), Tasks.ROLLED_BACK).releases();
-    var submitted =
-        new TaskEvent.Submitted(Tasks.TASK, ROLLED_BACK, BodyDigest.of(ROLLED_BACK), Tasks.CAUSE);
-    var waiting = (TaskState.Waiting) new TaskState.Absent().after(submitted);
-
-    assertThat(TaskDecisions.withdrawn(waiting, Duration.ZERO, view)).isEmpty();
-    assertThat(TaskDecisions.withdrawn(waiting, Duration.ofMinutes(1), view).orElseThrow())
-        .isInstanceOfSatisfying(
-            TaskEvent.Failed.class,
-            failed -> assertThat(failed.reason()).contains("rolled-back 1.0.0", "job retry"));
   }
 
   @Test

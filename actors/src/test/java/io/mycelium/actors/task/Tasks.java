@@ -39,7 +39,6 @@ public final class Tasks {
   public static final TaskId TASK = new TaskId("t-1");
   public static final ComponentId SEARCH = new ComponentId("text-search");
   public static final ComponentId WITHDRAWN = new ComponentId("withdrawn");
-  static final ComponentId ROLLED_BACK = new ComponentId("rolled-back");
   public static final ComponentId UNREAD = new ComponentId("unread");
   public static final ComponentId KEEPER = new ComponentId("keeps-data");
   public static final Version ONE = Version.parse("1.0.0");
@@ -121,6 +120,20 @@ public final class Tasks {
   /** The same with the facts of each release. */
   static FleetView fleetWith(
       List<NodeFacts> nodes, Map<ComponentId, Besides> besides, ReleaseFacts... released) {
+    return fleetWith(nodes, besides, Optional.empty(), released);
+  }
+
+  /** A fleet of one node whose update rules no longer allow the search. */
+  static FleetView rolledBack() {
+    return fleetWith(
+        List.of(facts(node(1))), Map.of(), Optional.of("1.0.0 is rolled back"), release(SEARCH));
+  }
+
+  private static FleetView fleetWith(
+      List<NodeFacts> nodes,
+      Map<ComponentId, Besides> besides,
+      Optional<String> objection,
+      ReleaseFacts... released) {
     return new FleetView(
         nodes,
         new ReleaseView() {
@@ -150,8 +163,7 @@ public final class Tasks {
 
           @Override
           public Optional<String> objection(NodeId node, ComponentId own, Baseline baseline) {
-            return Optional.of("rolled-back 1.0.0 can't be used")
-                .filter(_ -> own.equals(ROLLED_BACK));
+            return objection;
           }
 
           @Override
