@@ -99,53 +99,66 @@ record ShellErrors(YamlField operation, ProgramFiles content, boolean isInFolder
                   + " last command's, add '%s: ignore'")
               .formatted(script.found().pipeLines().getFirst(), script.name(), FIELD));
     }
-    if (origin.isEmpty()) {
-      for (String included : script.found().included()) {
-        checkFile(call, origin, resolved(included, script.folder()), seen);
-      }
+    for (String included : script.found().included()) {
+      checkFile(call, "", resolved(included, script.folder()), seen);
     }
     for (ShellScript.Command command : script.found().commands()) {
-      List<String> words = new ArrayList<>(command.words());
-      int program = ShellCall.program(words);
-      words.set(program, resolved(words.get(program), script.folder()));
-      Optional<ShellCall> child = ShellCall.in(words);
-      if (child.isEmpty() && file(words.get(program)).filter(Files::isExecutable).isPresent()) {
-        child = withInterpreter(words);
-      }
-      if (child.isPresent()) {
+      Optional<ShellCall> child = child(command, script);
+      if (child.isPresent() && !child.get().options().contains("+e")) {
         String place = "line %d of %s".formatted(command.line(), script.name());
         check(child.get(), place, script.folder(), seen);
       }
     }
   }
 
-  private void requireOwnOptions(ShellCall call, String origin, Script script) {
+  /** The shell that a command starts, by its name or by the path of another script. */
+  private Optional<ShellCall> child(ShellScript.Command command, Script parent) throws IOException {
+    List<String> words = new ArrayList<>(command.words());
+    int at = ShellCall.program(words);
+    String program = resolved(words.get(at), parent.folder());
+    words.set(at, program);
+    Optional<ShellCall> named = ShellCall.in(words);
+    boolean isOtherScript =
+        program.contains("/")
+            && file(program).filter(Files::isExecutable).isPresent()
+            && !file(program).equals(file("./" + parent.name()));
+    return named.isEmpty() && isOtherScript ? withInterpreter(words) : named;
+  }
+
+  private void requireOwnOptions(ShellCall call, String origin, Script script) throws IOException {
+    List<ShellScript.Command> commands = new ArrayList<>(script.found().commands());
+    for (String included : script.found().included()) {
+      Optional<Path> file = file(resolved(included, script.folder()));
+      if (file.isPresent()) {
+        commands.addAll(parsed(read(file.get(), MAX_SCRIPT_BYTES)).commands());
+      }
+    }
     List<ShellCall> options = new ArrayList<>(List.of(call));
-    script.found().commands().stream()
+    commands.stream()
         .filter(command -> command.words().getFirst().equals("set"))
         .forEach(command -> options.add(new ShellCall(command.words(), 0)));
-    boolean passesOverFailure =
-        script.found().pipeLines().isEmpty()
-            ? script.found().commands().size() > 1
-                && options.stream().noneMatch(ShellCall::setsErrexit)
-            : options.stream().noneMatch(ShellCall::setsErrexit)
-                || options.stream().noneMatch(each -> each.sets("pipefail"));
-    if (passesOverFailure) {
+    boolean lacksErrexit =
+        commands.stream().filter(ShellScript.Command::needsErrexit).count() > 1
+            && options.stream().noneMatch(ShellCall::setsErrexit);
+    boolean lacksPipefail =
+        !script.found().pipeLines().isEmpty()
+            && options.stream().noneMatch(each -> each.sets("pipefail"));
+    if (lacksErrexit || lacksPipefail) {
       throw operation.refusal(
           ("%s starts %s in a shell of its own, which goes on after a failure."
-                  + " Start it with '%s'. If it handles its failures itself, add '%s: ignore'")
+                  + " Start it with '%s', or with '%s +e' if it handles its failures itself")
               .formatted(
                   origin,
                   script.name(),
-                  script.found().pipeLines().isEmpty()
-                      ? call.name() + " -e"
-                      : "bash -e -o pipefail",
-                  FIELD));
+                  lacksPipefail ? "bash -e -o pipefail" : call.name() + " -e",
+                  call.name()));
     }
   }
 
   private ShellScript.Findings parsed(String script) {
-    return operation.checked(() -> ShellScript.read(script));
+    // An installer's script ends where its archive begins.
+    int end = script.indexOf('\0');
+    return operation.checked(() -> ShellScript.read(end < 0 ? script : script.substring(0, end)));
   }
 
   /** Takes a variable or a substitution at the start of a path for the script's own folder. */

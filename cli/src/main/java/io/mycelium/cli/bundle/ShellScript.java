@@ -23,6 +23,8 @@ final class ShellScript {
   private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"[^\"]*+\"");
   private static final Set<String> LIST_ENDS = Set.of(END, ")", ";;", ";&");
   private static final Set<String> SEPARATORS = Set.of("\n", ";", "&", "&&", "||", "|", "(");
+  private static final Set<String> BEFORE_TESTED =
+      Set.of("if", "elif", "while", "until", "!", "&&", "||", "|");
   private static final Set<String> BEFORE_COMMAND =
       Set.of("if", "then", "elif", "else", "while", "until", "do", "{", "!");
 
@@ -32,11 +34,11 @@ final class ShellScript {
    * @param pipeLines the line of each pipe, counted from 1
    */
   record Findings(List<Integer> pipeLines, List<Command> commands) {
-    /** The argument of each {@code .} command. */
+    /** The argument of each {@code .} or {@code source} command. */
     List<String> included() {
       return commands.stream()
           .map(Command::words)
-          .filter(words -> words.size() > 1 && words.getFirst().equals("."))
+          .filter(words -> words.size() > 1 && words.getFirst().matches("\\.|source"))
           .map(words -> words.get(1))
           .toList();
     }
@@ -46,8 +48,9 @@ final class ShellScript {
    * A simple command.
    *
    * @param words without their quotes, and without the assignments before them
+   * @param needsErrexit whether a shell without that option ignores its failure, unless it is last
    */
-  record Command(int line, List<String> words) {}
+  record Command(int line, List<String> words, boolean needsErrexit) {}
 
   private record HereDocument(String delimiter, boolean stripsTabs, boolean expands) {}
 
@@ -57,11 +60,13 @@ final class ShellScript {
   private int at;
   private int line;
   private int depth;
+  private int substitutions;
 
   private ShellScript(String text, int line, int depth, Findings found) {
     this.text = text;
     this.line = line;
     this.depth = depth;
+    this.substitutions = depth;
     this.found = found;
   }
 
@@ -83,20 +88,25 @@ final class ShellScript {
     descend();
     boolean isFirst = true;
     List<String> words = new ArrayList<>();
+    String before = "";
     String token = next();
     while (!LIST_ENDS.contains(token) && !(isFirst && token.equals("esac"))) {
       if (token.equals("|")) {
         found.pipeLines().add(line);
+        before = token;
         words = new ArrayList<>();
       } else if (token.equals("(")) {
         var _ = commands();
       } else if (isFirst && token.equals("case")) {
         branches();
       } else if (SEPARATORS.contains(token) || (isFirst && BEFORE_COMMAND.contains(token))) {
+        before = token.equals("\n") && words.isEmpty() ? before : token;
         words = new ArrayList<>();
       } else if (!words.isEmpty() || !NO_PROGRAM.matcher(token).matches()) {
         if (words.isEmpty()) {
-          found.commands().add(new Command(line, words));
+          found
+              .commands()
+              .add(new Command(line, words, substitutions == 0 && !BEFORE_TESTED.contains(before)));
         }
         words.add(unquoted(token));
       }
@@ -181,7 +191,9 @@ final class ShellScript {
         parentheses();
       } else if (text.startsWith("$(", at)) {
         advance(2);
+        substitutions++;
         var _ = commands();
+        substitutions--;
       } else if (text.startsWith("${", at)) {
         enclosed("}", isQuoted);
       } else if (text.startsWith("`", at)) {

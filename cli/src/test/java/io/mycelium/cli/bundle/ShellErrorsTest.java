@@ -163,7 +163,7 @@ final class ShellErrorsTest {
     script("lib", child);
     script("a", "\n" + call);
     assertThatThrownBy(() -> signed("", "command: [bash, a]"))
-        .hasMessageContainingAll("line 2 of a starts", "shell-errors: ignore")
+        .hasMessageContainingAll("line 2 of a starts", "sh +e'")
         .message()
         .matches(text -> remedy.contains(text.replaceAll("(?s).*Start it with '(.*?)'.*", "$1")));
     assertThat(statusOf("", "command: [bash, a], shell-errors: ignore")).isZero();
@@ -187,6 +187,26 @@ final class ShellErrorsTest {
     script("a", "./lib");
 
     assertThat(statusOf("", "command: [bash, a]")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sh +e lib",
+        "bash -c 'cd . &&\ntrue'",
+        "sh -c 'until true; do sleep 1; done'",
+        "sh -c 'echo \"$(dirname \"$0\")\"'",
+        "steps=(lib lib)",
+        "[ -z \"$TOOL\" ] || \"$TOOL/a\"",
+        "bash strict"
+      })
+  void call_thatHidesNoFailure_orSaysSo_isAccepted(String call) throws Exception {
+    script("lib", "false | true; false; true");
+    script("options", "set -eo pipefail");
+    script("strict", "source ./options; true | true");
+    script("a", ":\n" + call);
+
+    assertThat(statusOf("", "command: [bash, a]")).isZero();
   }
 
   @Test
