@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.json.Json;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.port.SlotPorts;
@@ -113,6 +114,12 @@ public final class ReadSecrets {
     return cut == text.length()
         ? current.mask().apply(text)
         : current.mask().apply(text.substring(0, cut)) + SecretMask.STARS;
+  }
+
+  /** The same for a failure's reason, whose mark stays, since decisions read it. */
+  public String maskedReason(String reason) {
+    String mark = FailureCode.markOf(reason).map(code -> FailureCode.marked(code, "")).orElse("");
+    return mark + masked(reason.substring(mark.length()));
   }
 
   /** The position from which the text is a beginning of the secret, or else its length. */

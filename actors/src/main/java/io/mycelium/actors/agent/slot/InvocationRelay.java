@@ -6,23 +6,34 @@ import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.health.Health;
+import io.mycelium.runtime.mask.ReadSecrets;
 import java.util.Optional;
 
-/** Passes the runtime's updates of an attempt on to the listener of its slot. */
-record InvocationRelay(SlotTasks.Listener listener) implements TaskInvocation.Listener {
+/**
+ * Passes the runtime's updates of an attempt on to the listener of its slot, without secrets.
+ *
+ * @param isProgram whether the attempt has masked its log already
+ */
+record InvocationRelay(SlotTasks.Listener listener, ReadSecrets secrets, boolean isProgram)
+    implements TaskInvocation.Listener {
   @Override
   public void progress(double fraction, String message) {
-    listener.progress(fraction, message);
+    listener.progress(fraction, secrets.masked(message));
   }
 
   @Override
   public void status(String json) {
-    listener.status(json);
+    listener.status(secrets.maskedStatus(json));
   }
 
   @Override
   public void log(String line) {
-    listener.log(line);
+    listener.log(isProgram ? line : secrets.masked(line));
+  }
+
+  void health(Health health) {
+    listener.health(new Health(health.port(), health.healthy(), secrets.masked(health.problem())));
   }
 
   @Override

@@ -38,6 +38,7 @@ import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.exec.ProgramTier;
 import io.mycelium.runtime.health.CheckedAttempt;
 import io.mycelium.runtime.layer.LoadedComponent;
+import io.mycelium.runtime.mask.ReadSecrets;
 import io.mycelium.runtime.memory.MemoryFigure;
 import io.mycelium.runtime.services.Contract;
 import java.io.IOException;
@@ -143,6 +144,7 @@ public final class RuntimeSlots implements Slots {
                   wanted.component(), wanted.version(), choice.isolation().text(), choice.why()));
     }
     UnpackedFolder unpacked = new UnpackedFolder(folders.unpacked().resolve(slot));
+    ReadSecrets secrets = new ReadSecrets();
     boolean isInUse = false;
     try {
       CachedBundle bundle =
@@ -152,7 +154,7 @@ public final class RuntimeSlots implements Slots {
                   () -> SlotException.passing("bundle %s is not on disk".formatted(wanted.root())));
       boolean isProgram = choice.isolation() == Isolation.PROGRAM;
       List<Path> code = code(bundle, manifest, choice, unpacked);
-      LoadRequest request = request(wanted, manifest, code, storage);
+      LoadRequest request = request(wanted, manifest, code, storage, secrets);
       Optional.ofNullable(request.facilities().configuration())
           .ifPresent(values -> configurations.put(wanted.component(), values));
       LoadedSlot loaded = tiers.tier(choice).load(request);
@@ -166,12 +168,13 @@ public final class RuntimeSlots implements Slots {
           manifest.manifest().declaration().linksInputs(),
           manifest.manifest().program().map(Program::fixedPort).orElse(0),
           isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text),
+          secrets,
           new BaselineSettings(wanted.component(), configurations, isProgram));
     } catch (LoadException e) {
       isInUse = e.left().isPresent();
       throw SlotException.refused(
           e,
-          missingModules.failed(wanted.root(), e.coded()),
+          missingModules.failed(wanted.root(), secrets.masked(e.coded())),
           choice.isolation() == Isolation.LAYER
               && e.reason() == LoadException.Reason.START_TIMED_OUT,
           e.left()
@@ -187,6 +190,7 @@ public final class RuntimeSlots implements Slots {
                               false,
                               0,
                               text -> text,
+                              secrets,
                               new BaselineSettings(wanted.component(), Map.of(), false)),
                           left.bytes()))
               .orElse(null));
@@ -301,7 +305,11 @@ public final class RuntimeSlots implements Slots {
   }
 
   private LoadRequest request(
-      Wanted wanted, VerifiedManifest manifest, List<Path> code, SlotStorage storage) {
+      Wanted wanted,
+      VerifiedManifest manifest,
+      List<Path> code,
+      SlotStorage storage,
+      ReadSecrets secrets) {
     return new LoadRequest(
         wanted.component(),
         wanted.version(),
@@ -310,7 +318,7 @@ public final class RuntimeSlots implements Slots {
         manifest.manifest().mainClass(),
         code,
         storage,
-        facilities.apply(manifest.manifest()),
+        secrets.watch(facilities.apply(manifest.manifest())),
         manifest.manifest().memoryBytes(),
         contracts(manifest.manifest().provides()),
         contracts(manifest.manifest().requires()),
@@ -335,6 +343,7 @@ public final class RuntimeSlots implements Slots {
       boolean linksInputs,
       int fixedPort,
       UnaryOperator<String> explained,
+      ReadSecrets secrets,
       BaselineSettings settings)
       implements Loaded {
     @Override
@@ -349,7 +358,7 @@ public final class RuntimeSlots implements Slots {
           .thenApply(
               reason -> {
                 unpacked.delete();
-                return reason;
+                return secrets.masked(reason);
               });
     }
 
@@ -366,6 +375,8 @@ public final class RuntimeSlots implements Slots {
         listener.failed(conflict.get());
         return () -> {};
       }
+      InvocationRelay relay =
+          new InvocationRelay(listener, secrets, isolation.isolation() == Isolation.PROGRAM);
       try {
         TaskInvocation attempt =
             new TaskInvocation(
@@ -373,7 +384,7 @@ public final class RuntimeSlots implements Slots {
                 call.holder().attempt(),
                 call.operation(),
                 call.input(),
-                new InvocationRelay(listener),
+                relay,
                 AttemptFolders.in(call.folder()),
                 call.priority(),
                 0,
@@ -387,8 +398,7 @@ public final class RuntimeSlots implements Slots {
         RunningTask running =
             check == null
                 ? component.run(attempt)
-                : CheckedAttempt.start(
-                    component::run, attempt.on(fixedPort), check, listener::health);
+                : CheckedAttempt.start(component::run, attempt.on(fixedPort), check, relay::health);
         var _ =
             running
                 .outcome()
@@ -412,7 +422,7 @@ public final class RuntimeSlots implements Slots {
         case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
         case TaskOutcome.Failed(String reason) -> {
           listener.failing(attempt.failureCode());
-          listener.failed(explained.apply(reason));
+          listener.failed(explained.apply(secrets.maskedReason(reason)));
         }
         case TaskOutcome.Cancelled() -> listener.cancelled();
       }

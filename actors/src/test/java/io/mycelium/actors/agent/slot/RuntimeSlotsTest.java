@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.slot;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,25 +12,19 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.Download;
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.bundle.BundleReader;
-import io.mycelium.distribution.bundle.BundleWriter;
-import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.ConfidentialFiles;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Service;
-import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheLimits;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.download.ComponentDistributionClient;
-import io.mycelium.distribution.source.DirectorySource;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
@@ -39,22 +32,10 @@ import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.swarm.TransferLimits;
 import io.mycelium.distribution.trust.GroupKey;
 import io.mycelium.distribution.trust.KeyFiles;
-import io.mycelium.distribution.trust.NamePattern;
-import io.mycelium.distribution.trust.SigningKey;
-import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.runtime.LoadException;
-import io.mycelium.runtime.NodeFacilities;
-import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.Tier;
-import io.mycelium.runtime.confinement.Confinement;
-import io.mycelium.runtime.confinement.ProcessLimits;
-import io.mycelium.runtime.layer.ComponentRuntime;
-import io.mycelium.runtime.leak.LeakPaths;
-import io.mycelium.runtime.process.host.ProcessTier;
 import io.mycelium.runtime.wasm.WasmLimits;
 import io.mycelium.runtime.wasm.WasmTier;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -66,73 +47,15 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import javax.tools.JavaCompiler;
-import javax.tools.ToolProvider;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A component that is compiled, bundled, signed, fetched, loaded, run and unloaded for real. */
-class RuntimeSlotsTest {
-  private static final String ECHO =
-      """
-      package demo;
-      public class Echo implements io.mycelium.api.Component {
-        @Override public void start(io.mycelium.api.ComponentContext context) {}
-        @Override public byte[] run(io.mycelium.api.TaskContext task) throws Exception {
-          if (task.operation().equals("fail")) throw new IllegalStateException("no echo");
-          if (task.operation().equals("wait")) Thread.currentThread().join();
-          return task.input();
-        }
-      }
-      """;
-
+class RuntimeSlotsTest extends EchoSlots {
   /** As clang has made it. */
   private static final Path WORDS =
       Path.of("../components/word-count-wasm/bundle/content/word-count.wasm");
-
-  @TempDir private Path folder;
-
-  private final ComponentRuntime runtime =
-      ComponentRuntime.create(
-          RuntimeLimits.DEFAULTS.withCollectionInterval(Duration.ofSeconds(1)), LeakPaths.NONE);
-
-  @SuppressWarnings("NullAway.Init")
-  private ComponentDiskCache cache;
-
-  @SuppressWarnings("NullAway.Init")
-  private VerifiedManifest manifest;
-
-  @BeforeEach
-  void fetch() throws IOException {
-    manifest =
-        publish(
-            Declaration.of(
-                new ComponentId("echo"), Version.parse("1.0.0"), "demo.Echo", "demo.echo"),
-            Map.of("echo.jar", jar()));
-    fetch(manifest);
-  }
-
-  private void fetch(VerifiedManifest release) throws IOException {
-    cache = new ComponentDiskCache(folder.resolve("cache"), CacheLimits.defaults());
-    new ComponentDistributionClient(
-            cache, TransferLimits.defaults(), new SecureRandom(), System::nanoTime)
-        .download(
-            release,
-            List.of(),
-            List.of(new DirectorySource(folder.resolve("source"))),
-            (verified, total) -> {});
-  }
-
-  @AfterEach
-  void close() {
-    cache.close();
-    runtime.close();
-  }
 
   @Test
   void slot_runsTasks_andItsUnloadIsProven() throws Exception {
@@ -237,27 +160,34 @@ class RuntimeSlotsTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LAYER", "PROCESS"})
+  void secret_thatAComponentHasRead_isMaskedInAllThatItReports(Isolation tier) throws Exception {
+    ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+    try {
+      Slots.Loaded slot =
+          slots(tiers(tier, calls), _ -> Optional.of(manifest)).load(wanted("echo"));
+      Ending ending = new Ending();
+
+      slot.tasks().run(new SlotTasks.Call(new TaskId("t"), 1, "tell", new byte[0]), ending);
+
+      // The code stays, since decisions read it.
+      assertThat(ending.end.get(30, TimeUnit.SECONDS))
+          .startsWith("failed: [made-up-token] bad ***");
+      assertThat(ending.texts)
+          .containsOnly("task ***", ".".repeat(4090) + "***", "at ***", "{\"key\":\"***\"}");
+      assertThat(logged).contains("own ***");
+      slot.unload(Duration.ofSeconds(30)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    } finally {
+      calls.shutdownNow();
+    }
+  }
+
   @Test
   void slot_inTheTierThatTheOperatorWants_runsThereAndSaysWhy() throws Exception {
     ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
     try {
-      Tier processes =
-          new ProcessTier(
-              new ProcessTier.Settings(
-                  folder.resolve("process"),
-                  folder.toString(),
-                  ProcessLimits.DEFAULTS,
-                  RuntimeLimits.DEFAULTS,
-                  runtime.services(),
-                  calls,
-                  Confinement.none("a test"),
-                  System::nanoTime,
-                  () -> "only"));
-      Tiers tiers =
-          new Tiers(
-              new IsolationPolicy(Isolation.PROCESS, Map.of()),
-              Map.of(Isolation.LAYER, runtime, Isolation.PROCESS, processes));
-
+      Tiers tiers = tiers(Isolation.PROCESS, calls);
       Slots slots = slots(tiers, root -> Optional.of(manifest));
       assertThat(slots.demand(wanted("echo")).bytes()).as("a JVM").isGreaterThan(64L << 20);
       Slots.Loaded slot = slots.load(wanted("echo"));
@@ -409,85 +339,5 @@ class RuntimeSlotsTest {
     assertThatExceptionOfType(SlotException.class)
         .isThrownBy(() -> nothing.load(wanted("echo")))
         .withMessageContaining(manifest.manifest().root().hex());
-  }
-
-  private static String run(Slots.Loaded slot, String operation) throws Exception {
-    Ending ending = new Ending();
-    slot.tasks()
-        .run(new SlotTasks.Call(new TaskId("t"), 1, operation, "hello".getBytes(UTF_8)), ending);
-    return ending.end.get(30, TimeUnit.SECONDS);
-  }
-
-  private Wanted wanted(String component) {
-    return new Wanted(
-        new ComponentId(component), Version.parse("1.0.0"), manifest.manifest().root(), 1);
-  }
-
-  private Slots slots() {
-    return slots(root -> Optional.of(manifest));
-  }
-
-  private Slots slots(Function<Wanted, Optional<VerifiedManifest>> releases) {
-    return slots(Tiers.layerOnly(runtime), releases);
-  }
-
-  private Slots slots(Tiers tiers, Function<Wanted, Optional<VerifiedManifest>> releases) {
-    return new RuntimeSlots(
-        new NodeId("a".repeat(NodeId.LENGTH)),
-        tiers,
-        cache,
-        releases,
-        component -> NodeFacilities.logOnly((level, line) -> {}),
-        new RuntimeSlots.Folders(
-            folder.resolve("unpacked"),
-            folder.resolve("scratch"),
-            folder.resolve("data"),
-            folder.resolve("groups"),
-            1 << 20,
-            1 << 20));
-  }
-
-  private VerifiedManifest publish(Declaration declaration, Map<String, Path> files)
-      throws IOException {
-    SigningKey key = SigningKey.generate(new SecureRandom());
-    Files.createDirectories(folder.resolve("source"));
-    Path bundle = folder.resolve("source/echo-1.0.0.bundle");
-    BundleWriter.write(declaration, files, key, bundle);
-    try (BundleReader reader = BundleReader.open(bundle)) {
-      return ComponentSignatureVerifier.verify(
-          reader.envelope(), TrustView.of(NamePattern.ALL, key.publicKeys()));
-    }
-  }
-
-  private Path jar() throws IOException {
-    Path sources = Files.createDirectories(folder.resolve("src/demo"));
-    Files.writeString(sources.resolve("Echo.java"), ECHO);
-    Files.writeString(
-        folder.resolve("src/module-info.java"),
-        "module demo.echo { requires io.mycelium.api; exports demo; }");
-    Path classes = Files.createDirectories(folder.resolve("classes"));
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    int status =
-        compiler.run(
-            null,
-            null,
-            null,
-            "--module-path",
-            System.getProperty("jdk.module.path"),
-            "-d",
-            classes.toString(),
-            folder.resolve("src/module-info.java").toString(),
-            sources.resolve("Echo.java").toString());
-    assertThat(status).isZero();
-    Path jar = folder.resolve("echo.jar");
-    try (OutputStream out = Files.newOutputStream(jar);
-        JarOutputStream entries = new JarOutputStream(out)) {
-      for (String name : List.of("module-info.class", "demo/Echo.class")) {
-        entries.putNextEntry(new JarEntry(name));
-        Files.copy(classes.resolve(name), entries);
-        entries.closeEntry();
-      }
-    }
-    return jar;
   }
 }
