@@ -390,8 +390,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
     text.append(measured.hint(status, lastLine));
     text.append(WorkingFolder.hint(slot.spec(), lastLine));
     slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLines)));
-    // The reason is stored in an event, so the line must have been masked.
-    if (!lastLine.isEmpty() && (!hasSecrets || !mask.isEmpty())) {
+    // The reason is stored in an event, and the line may show a secret in an unmasked form.
+    if (!lastLine.isEmpty() && !hasSecrets) {
       text.append(": ").append(FailureText.cut(lastLine.strip(), MAX_QUOTED_LENGTH));
     }
     return text.toString();

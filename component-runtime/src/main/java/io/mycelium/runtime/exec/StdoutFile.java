@@ -12,6 +12,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,25 +58,48 @@ public record StdoutFile(Path attemptFolder) {
   }
 
   /**
-   * Masks the secrets in an output that is no result, and so is shown with the log. If that fails,
-   * the output is deleted.
+   * Masks the secrets in an output that is no result, and so is shown with the log, once. If that
+   * fails, the output is deleted.
    */
   public void mask() throws IOException {
     try {
       SecretMask mask = new MaskFile(attemptFolder).read();
-      if (!mask.isEmpty() && copy(mask, OutputStream.nullOutputStream())) {
-        // A new file, since a link to this one may be a stored output already.
-        AtomicFile.replace(
-            path(),
-            draft -> {
-              try (OutputStream masked = new FileOutputStream(draft.toFile())) {
-                var _ = copy(mask, masked);
-              }
-            });
+      Path done = attemptFolder.resolve(NAME + ".masked");
+      if (!mask.isEmpty() && !Files.exists(done)) {
+        if (copy(mask, OutputStream.nullOutputStream())) {
+          rewrite(mask);
+        }
+        mark(done);
       }
     } catch (IOException e) {
       Files.deleteIfExists(path());
       throw new IOException("its secrets could not be masked: " + e.getMessage(), e);
+    }
+  }
+
+  /** Writes in place, which needs no free disk space, since masking only shortens. */
+  private void rewrite(SecretMask mask) throws IOException {
+    // A link to this file may be a stored output already.
+    if ((Integer) Files.getAttribute(path(), "unix:nlink") > 1) {
+      AtomicFile.replace(
+          path(),
+          draft -> {
+            try (InputStream from = new FileInputStream(path().toFile())) {
+              Files.copy(from, draft);
+            }
+          });
+    }
+    try (RandomAccessFile file = new RandomAccessFile(path().toFile(), "rw")) {
+      var _ = copy(mask, new FileOutputStream(file.getFD()));
+      file.setLength(file.getFilePointer());
+    }
+  }
+
+  private static void mark(Path done) {
+    try {
+      Files.createFile(done);
+    } catch (IOException _) {
+      // The output is only searched again.
     }
   }
 

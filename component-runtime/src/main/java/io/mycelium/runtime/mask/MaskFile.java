@@ -25,10 +25,16 @@ public record MaskFile(Path attemptFolder) {
     }
   }
 
-  /** The attempt's mask. That of an older release, which wrote none, is made from its secrets. */
+  /** The attempt's mask. */
   public SecretMask read() throws IOException {
+    complete();
+    return path().toFile().exists() ? SecretMask.decode(bytesOf(path().toFile())) : SecretMask.NONE;
+  }
+
+  /** Writes the mask of an older release's attempt, which has none, while its secrets exist. */
+  public void complete() throws IOException {
     if (path().toFile().exists()) {
-      return SecretMask.decode(bytesOf(path().toFile()));
+      return;
     }
     File[] files =
         attemptFolder.resolve("secrets").toFile().listFiles((_, name) -> !name.startsWith("."));
@@ -36,7 +42,7 @@ public record MaskFile(Path attemptFolder) {
     for (File file : Objects.requireNonNullElse(files, new File[0])) {
       secrets.add(bytesOf(file));
     }
-    return SecretMask.of(secrets);
+    write(secrets);
   }
 
   /** Uses no channel, which a cancellation's interrupt would close. */

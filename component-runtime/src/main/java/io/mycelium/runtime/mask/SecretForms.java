@@ -8,6 +8,8 @@ import java.net.URLEncoder;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -16,6 +18,17 @@ import java.util.stream.Stream;
 final class SecretForms {
   private static final String CONTROLS = "\007\b\t\013\f\r\033";
   private static final String CONTROL_LETTERS = "abtvfrE";
+
+  /** Shorter values in a file of settings are mostly ordinary words and numbers. */
+  private static final int MIN_PART_BYTES = 8;
+
+  /** The value of a setting, a quoted one as in JSON, and the password in an address. */
+  private static final List<Pattern> PARTS =
+      List.of(
+          Pattern.compile(
+              "(?s)^\\s*+(?:export\\s++)?[\\w.-]++\\s*+(?:=|:\\s)\\s*+['\"]?+(.*?)['\"]?(?:\\s+#.*)?$"),
+          Pattern.compile("\"\\s*+:\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\""),
+          Pattern.compile("://[^/:@\\s]*+:([^/\\s]+)@"));
 
   /** For each byte, 1 if it {@linkplain #counts counts}, so that a scan needs no branch. */
   private static final byte[] COUNTS = new byte[256];
@@ -50,16 +63,31 @@ final class SecretForms {
 
   /** The compared bytes of each form. Each line of the value stands alone, as it does in a log. */
   static Stream<byte[]> of(byte[] value) {
+    String whole = new String(value, ISO_8859_1).strip();
+    return Stream.concat(Stream.of(whole), whole.lines().flatMap(SecretForms::parts))
+        .flatMap(SecretForms::ofValue)
+        .distinct()
+        .map(form -> compared(form.getBytes(ISO_8859_1)));
+  }
+
+  /** The values within a line of a file of settings, which a program is likely to use alone. */
+  private static Stream<String> parts(String line) {
+    return PARTS.stream()
+        .flatMap(pattern -> pattern.matcher(line).results())
+        .map(found -> found.group(1).replace("\\n", "\n"))
+        .filter(part -> compared(part.getBytes(ISO_8859_1)).length >= MIN_PART_BYTES);
+  }
+
+  private static Stream<String> ofValue(String value) {
     Stream<String> lines =
-        new String(value, ISO_8859_1)
+        value
             .lines()
             // A shell splits an unquoted value at its tabs before it quotes the words.
             .flatMap(line -> Stream.of(line, line.replace('\t', ' ')))
             .distinct()
             .flatMap(SecretForms::ofLine);
-    return Stream.concat(lines, IntStream.range(0, 3).mapToObj(lead -> inBase64(value, lead)))
-        .distinct()
-        .map(form -> compared(form.getBytes(ISO_8859_1)));
+    byte[] bytes = value.getBytes(ISO_8859_1);
+    return Stream.concat(lines, IntStream.range(0, 3).mapToObj(lead -> inBase64(bytes, lead)));
   }
 
   private static Stream<String> ofLine(String line) {

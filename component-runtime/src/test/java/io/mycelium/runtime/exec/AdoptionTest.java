@@ -120,7 +120,7 @@ final class AdoptionTest extends SupervisedPrograms {
 
     ProgramFixture.Attempt adopted = adopt(found);
 
-    assertThat(adopted.text()).endsWith("status 3: key *** ***");
+    assertThat(adopted.text()).endsWith("status 3");
     assertThat(adopted.log()).containsExactly("up", "key *** ***");
   }
 

@@ -178,7 +178,7 @@ abstract class ProgramContract {
   }
 
   @Test
-  void failure_hasTheStatus_andTheLastLineWithoutSecrets() throws IOException {
+  void failure_hasTheStatus_andTheLastLineUnlessThereAreSecrets() throws IOException {
     LoadedSlot slot = node.script("echo said; echo no such book >&2; exit 3");
     ProgramFixture.Attempt attempt = node.start(slot, "");
     assertThat(attempt.text())
@@ -186,7 +186,7 @@ abstract class ProgramContract {
     assertThat(attempt.log()).containsExactly("no such book");
     assertThat(new StdoutFile(attempt.folders().root()).path()).hasContent("said");
     node.secrets.put("token", "book");
-    assertThat(node.start(slot, "").text()).endsWith("status 3: no such ***");
+    assertThat(node.start(slot, "").text()).endsWith("status 3");
     assertThat(node.run("kill -SEGV $$").text()).endsWith("status 139 (signal 11)");
     assertThat(node.run("exit 141").text()).contains("status 141 (signal 13)", "such as head");
   }

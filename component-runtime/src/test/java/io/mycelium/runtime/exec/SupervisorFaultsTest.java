@@ -51,6 +51,7 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
   @Test
   void failureAfterAnAdoption_quotesTheLineFromBefore() throws IOException {
     SupervisedFolder found = orphan(UNTIL_STOP + "exit 3", Duration.ZERO, LONG);
+    editRecord(found, "\"hasSecrets\":true", "\"hasSecrets\":false");
     stop();
 
     assertThat(adopt(found).text()).endsWith("status 3: up");

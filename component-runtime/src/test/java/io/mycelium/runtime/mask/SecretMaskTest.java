@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.exec.TerminalLine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,6 +42,34 @@ final class SecretMaskTest {
     assertThat(mask.apply("{\"key\":\"made-up\"}")).isEqualTo("{\"***\"}");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DEBUG=true\nTOKEN=made-up-token\n",
+        "export TOKEN=\"made-up-token\" # the API's",
+        "db:\n  password: made-up-token",
+        "{\"debug\": \"true\", \"key\": \"first line\\nmade-up-token\\n\"}",
+        "postgres://app:made-up-token@db.example/true"
+      })
+  void apply_masksALongValueWithinSettingsOrAnAddress(String secret) {
+    assertThat(of(secret).apply("true: Bearer made-up-token")).isEqualTo("true: Bearer ***");
+  }
+
+  @Test
+  void stdout_isMaskedOnce_andALinkToItKeepsItsContent(@TempDir Path folder) throws IOException {
+    new MaskFile(folder).write(List.of("made-up-token".getBytes(UTF_8)));
+    StdoutFile stdout = new StdoutFile(folder);
+    String printed = "a made-up-token\n".repeat(20_000);
+    Path stored =
+        Files.createLink(folder.resolve("stored"), Files.writeString(stdout.path(), printed));
+
+    stdout.mask();
+
+    assertThat(Files.readString(stdout.path())).isEqualTo("a ***\n".repeat(20_000));
+    assertThat(Files.readString(stored)).isEqualTo(printed);
+    assertThat(folder.resolve("stdout.masked")).exists();
+  }
+
   @Test
   void apply_knowsTheQuotingOfShellsJsonAndUrls() {
     SecretMask mask = of("it's/a\\b \"c\"&d");
@@ -57,9 +86,9 @@ final class SecretMaskTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "a:", "me:", "bob:"})
   void apply_findsASecretWithinBase64(String user) {
-    String header = Base64.getEncoder().encodeToString((user + "made-up-token\n").getBytes(UTF_8));
+    String header = Base64.getEncoder().encodeToString((user + "made-up-token").getBytes(UTF_8));
 
-    assertThat(of("made-up-token").apply(header)).matches(".{0,6}\\*{3}.{0,6}");
+    assertThat(of("made-up-token\n").apply(header)).matches(".{0,6}\\*{3}.{0,6}");
   }
 
   @ParameterizedTest
@@ -129,6 +158,8 @@ final class SecretMaskTest {
     Path secrets = Files.createDirectory(folder.resolve("secrets"));
     Files.writeString(secrets.resolve("token"), "made-up-token");
     Files.writeString(secrets.resolve(".settings.json"), "plain");
+    new MaskFile(folder).complete();
+    Files.delete(secrets.resolve("token"));
 
     assertThat(new MaskFile(folder).read().apply("plain made-up-token")).isEqualTo("plain ***");
   }

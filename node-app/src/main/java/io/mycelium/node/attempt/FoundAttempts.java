@@ -2,6 +2,7 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.node.log.LogFolder;
+import io.mycelium.runtime.mask.MaskFile;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ public record FoundAttempts(List<SupervisedFolder> folders) {
    */
   public static FoundAttempts in(Path root, LogFolder logs) {
     List<SupervisedFolder> all = SupervisedFolder.allIn(root);
+    all.forEach(FoundAttempts::completeMask);
     var _ = SupervisedFolder.pauseAll(all);
     List<SupervisedFolder> adoptable = new ArrayList<>();
     Set<Path> kept = new HashSet<>();
@@ -42,6 +44,14 @@ public record FoundAttempts(List<SupervisedFolder> folders) {
     }
     AttemptStore.recover(root, logs, kept);
     return new FoundAttempts(List.copyOf(adoptable));
+  }
+
+  private static void completeMask(SupervisedFolder folder) {
+    try {
+      new MaskFile(folder.path()).complete();
+    } catch (IOException e) {
+      LOG.warn("the output in {} may stay unmasked: {}", folder.path(), e.toString());
+    }
   }
 
   /** The place of the component's files, which the attempts of one former slot share. */
