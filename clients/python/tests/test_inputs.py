@@ -80,6 +80,19 @@ class InputTest(unittest.TestCase):
         (folder / ".myceliumignore").write_text("/.env\n!/id\n.npmrc")
         self.assertEqual(list(task_inputs(folder)), ["old/b.txt", "old/id"])
 
+    def test_public_addresses_and_installed_packages_and_named_files_are_not_refused(self):
+        folder = self.top / "old"
+        (folder / "requirements.txt").write_text(
+            "# https://forum.example/t/a-long-title-of-a-thread/1\nhttps://files.example/s/t/tqdm/a"
+        )
+        (folder / "vendor/web-1.0.dist-info").mkdir(parents=True)
+        (folder / "vendor/web").mkdir()
+        (folder / "vendor/web/test.p12").touch()
+        (folder / ".condarc").write_text("- https://conda.example/t/made-up-0123456789abcdef/c")
+        with self.assertRaisesRegex(RefusedError, r": \.condarc\. "):
+            task_inputs(folder)
+        self.assertIn("old/.condarc", task_inputs([folder, folder / ".condarc"]))
+
     def test_glob_refuses_a_secret_and_an_ignore_file_leaves_out_only_secrets(self):
         (self.top / "old/prod.env").touch()
         with self.assertRaisesRegex(RefusedError, r": old/prod\.env\."):

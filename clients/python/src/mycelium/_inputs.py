@@ -46,7 +46,9 @@ def empty_folders(paths: list[StrPath]) -> list[str]:
 def task_inputs(paths: Paths) -> dict[str, Path]:
     """A file keeps its last name, and the files of a folder their paths from its name on."""
     files: dict[str, Path] = {}
-    for given in path_list(paths):
+    listed = path_list(paths)
+    named = {_absolute(given) for given in listed}
+    for given in listed:
         if not os.fspath(given):
             raise RefusedError("a path is empty; name a file or a folder")
         path = _absolute(given)
@@ -56,8 +58,8 @@ def task_inputs(paths: Paths) -> dict[str, Path]:
             raise RefusedError(
                 f"the folder {path} has no files, or only ignored ones; leave it out"
             )
-        if path.is_dir():
-            _secrets.refuse(rules, found)
+        unnamed = [file for file in found if file not in named]
+        _secrets.refuse(rules, unnamed, ", as does naming it among the files")
         for file in found:
             name = file.relative_to(path.parent).as_posix()
             if not files.setdefault(name, file).samefile(file):

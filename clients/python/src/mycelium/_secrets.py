@@ -25,14 +25,14 @@ _CHANNELS = re.compile(
     r"|[^/]+\.lock|\.git/config)"
 )
 _LOGIN = re.compile(
-    rb'https?://([^/\s:@]*:[^/\s$]+@|[^\s"]+/t/[\w-]+/)'
+    rb"https?://[^/\s:@]*:[^/\s$]+@|(?m:^)[^#\n]*?https?://[^/\s]+/t/[\w-]{20,}/"
     rb'|(?m:^password|_password|_auth|_authToken) *= *("[^\s$]|[^\s$"])'
 )
 # Libraries are public, and many have keys for their tests.
 _LIBRARY = re.compile(r"(^|/)(node_modules|site-packages)/")
 
 
-def refuse(rules: IgnoreRules, files: list[Path]) -> None:
+def refuse(rules: IgnoreRules, files: list[Path], other_way: str = "") -> None:
     """Refuses the likely secrets among these files, unless a line of the rules allows them."""
     found = [
         file.relative_to(rules.top).as_posix()
@@ -46,8 +46,8 @@ def refuse(rules: IgnoreRules, files: list[Path]) -> None:
             printable(
                 "these files look like secrets, and others could read them in the fleet:"
                 f" {', '.join(found[:_MAX_NAMED])}{more}. Add a line for each to"
-                f" {rules.top / NAME}: '{line}' leaves it out, and '!{line}' allows it. To give a"
-                " program a secret, use 'mycelium secret set'"
+                f" {rules.top / NAME}: '{line}' leaves it out, and '!{line}' allows it{other_way}."
+                " To give a program a secret, use 'mycelium secret set'"
             )
         )
 
@@ -59,7 +59,14 @@ def is_one(top: Path, file: Path) -> bool:
     if _LIBRARY.search(path) or not file.is_file():
         return False
     if _SECRET_NAME.fullmatch(path):
-        return True
+        return not _is_installed(top, file)
     with file.open("rb") as content:
         start = content.read(_MAX_SEARCHED_BYTES)
-    return bool(_KEY.search(start) or (_CHANNELS.fullmatch(path) and _LOGIN.search(start)))
+    found = _KEY.search(start) or (_CHANNELS.fullmatch(path) and _LOGIN.search(start))
+    return bool(found) and not _is_installed(top, file)
+
+
+def _is_installed(top: Path, file: Path) -> bool:
+    """Whether the file belongs to a package that pip has installed into a subfolder."""
+    between = list(file.relative_to(top).parents)[1:-1]
+    return any(any((top / folder).glob("*.dist-info")) for folder in between)

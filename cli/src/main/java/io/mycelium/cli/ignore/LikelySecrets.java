@@ -6,6 +6,7 @@ import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class LikelySecrets {
    */
   private static final Pattern LOGIN =
       Pattern.compile(
-          "https?://([^/\\s:@]*:[^/\\s$]+@|[^\\s\"]+/t/[\\w-]+/)"
+          "https?://[^/\\s:@]*:[^/\\s$]+@|(?m:^)[^#\\n]*?https?://[^/\\s]+/t/[\\w-]{20,}/"
               + "|(?m:^password|_password|_auth|_authToken) *= *+\"?+[^\\s$]");
 
   /** Libraries are public, and many have keys for their tests. */
@@ -52,6 +53,12 @@ public final class LikelySecrets {
 
   /** Refuses the likely secrets among these files, unless a line of the rules allows them. */
   public static void refuse(IgnoreFiles rules, Collection<Path> files) throws IOException {
+    refuse(rules, files, "");
+  }
+
+  /** The same; the refusal adds these words on another way to allow a file. */
+  public static void refuse(IgnoreFiles rules, Collection<Path> files, String otherWay)
+      throws IOException {
     Path top = rules.top();
     List<String> found = new ArrayList<>();
     for (Path file : files) {
@@ -64,11 +71,12 @@ public final class LikelySecrets {
           TerminalText.line(
               ("these files look like secrets, and others could read them in the fleet: %1$s."
                       + " Add a line for each to %2$s: '/%3$s' leaves it out, and '!/%3$s' allows"
-                      + " it. To give a program a secret, use 'mycelium secret set'")
+                      + " it%4$s. To give a program a secret, use 'mycelium secret set'")
                   .formatted(
                       PathList.of(found),
                       top.resolve(IgnoreFiles.FILE),
-                      found.getFirst().replaceAll("[*?\\[\\\\]", "\\\\$0"))));
+                      found.getFirst().replaceAll("[*?\\[\\\\]", "\\\\$0"),
+                      otherWay)));
     }
   }
 
@@ -78,7 +86,22 @@ public final class LikelySecrets {
     Path folder = Objects.requireNonNullElse(top.toAbsolutePath().normalize().getFileName(), top);
     String path = folder.resolve(top.relativize(file)).toString();
     return !LIBRARY.matcher(path).find()
-        && (SECRET_NAME.matcher(path).matches() || holdsSecret(path, file));
+        && (SECRET_NAME.matcher(path).matches() || holdsSecret(path, file))
+        && !isInstalled(top, file);
+  }
+
+  /** Whether the file belongs to a package that pip has installed into a subfolder. */
+  private static boolean isInstalled(Path top, Path file) throws IOException {
+    Path below = top.relativize(file);
+    for (int depth = 1; depth < below.getNameCount() - 1; depth++) {
+      try (DirectoryStream<Path> records =
+          Files.newDirectoryStream(top.resolve(below.subpath(0, depth)), "*.dist-info")) {
+        if (records.iterator().hasNext()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static boolean holdsSecret(String path, Path file) throws IOException {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +47,14 @@ public record LocalInputs(SortedMap<String, Path> files) {
   /**
    * Checks these files and folders without hashing them. A file keeps its last name, and the files
    * of a folder their paths from that folder's name on. Links are followed, and ignored files and
-   * the records of fetches are left out. A folder with a likely secret is refused.
+   * the records of fetches are left out. A likely secret is refused unless it is named itself.
    */
   static LocalInputs of(List<Path> paths) {
     SortedMap<String, Path> files = new TreeMap<>();
+    Set<Path> named = paths.stream().map(LocalInputs::whole).collect(Collectors.toSet());
     for (Path path : paths) {
       try {
-        add(path, files);
+        add(path, named, files);
       } catch (IOException e) {
         throw unreadable(path, e);
       }
@@ -65,7 +67,11 @@ public record LocalInputs(SortedMap<String, Path> files) {
     return new LocalInputs(files);
   }
 
-  private static void add(Path path, Map<String, Path> files) throws IOException {
+  private static Path whole(Path path) {
+    return path.toAbsolutePath().normalize();
+  }
+
+  private static void add(Path path, Set<Path> named, Map<String, Path> files) throws IOException {
     if (path.toString().isEmpty()) {
       throw new RefusedException("--file is empty; name a file or a folder");
     }
@@ -77,9 +83,10 @@ public record LocalInputs(SortedMap<String, Path> files) {
           "the folder %s has no files, or only ignored ones; leave out its --file".formatted(path));
     }
     found.forEach(FileTransfers::check);
-    if (Files.isDirectory(path)) {
-      LikelySecrets.refuse(rules, found);
-    }
+    LikelySecrets.refuse(
+        rules,
+        found.stream().filter(file -> !named.contains(whole(file))).toList(),
+        ", as does a --file of its own");
     for (Path file : found) {
       Path name =
           file.getNameCount() == path.getNameCount()

@@ -254,7 +254,8 @@ final class ImageSourcesTest {
           temp.resolve(name), "# note\r\n@EXPLICIT\r\n" + url + "/noarch/a-1-0.conda");
     }
     Files.writeString(temp.resolve("environment.yml"), "channels: [%s]".formatted(url));
-    Files.writeString(temp.resolve(".condarc"), "channels: [https://conda.example/t/secret/c]");
+    Files.writeString(
+        temp.resolve(".condarc"), "channels: [https://conda.example/t/made-up-0123456789abcdef/c]");
     Files.writeString(temp.resolve("requirements.txt"), "--index-url " + url);
     Files.writeString(temp.resolve("yarn.lock"), "resolved https://npm.example/@a/b");
     Files.writeString(

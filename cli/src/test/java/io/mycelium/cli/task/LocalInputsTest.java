@@ -54,6 +54,24 @@ final class LocalInputsTest {
   }
 
   @Test
+  void of_publicAddressesAndInstalledPackagesAndNamedFiles_areNotRefused() throws IOException {
+    Files.writeString(
+        file("data/requirements.txt"),
+        """
+        # https://forum.example/t/a-long-title-of-a-thread/123
+        https://files.example/packages/source/t/tqdm/tqdm.tar.gz
+        """);
+    var _ = file("data/vendor/web-1.0.dist-info/RECORD");
+    var _ = file("data/vendor/web/test.p12");
+    Path named = file("data/params.env");
+
+    assertThatThrownBy(() -> LocalInputs.of(List.of(temp.resolve("data"))))
+        .hasMessageContainingAll(": params.env.", "a --file of its own");
+    assertThat(LocalInputs.of(List.of(temp.resolve("data"), named)).files())
+        .containsKey("data/params.env");
+  }
+
+  @Test
   void of_folderWhoseOwnNameMarksASecret_isRefused() throws IOException {
     Path folder = file(".aws/credentials").resolveSibling(".");
 
