@@ -288,6 +288,18 @@ final class PipelineCommandsTest {
   }
 
   @Test
+  void schedule_withAGlob_isRefusedBeforeAnyRequest_unlessTheSameFilesAreMeant() {
+    String add = "schedule add s --cron @daily --component books --operation count ";
+
+    assertThat(run(add + "--each TEMP/*.txt").said())
+        .contains("add --same-files", "docs/operating/inbox.md");
+    assertThat(run(add + "--same-files").said()).contains("--same-files needs --each");
+    assertThat(asked).isEmpty();
+    assertThat(run(add + "--each TEMP/*.txt --same-files").said()).doesNotContain("--same-files");
+    assertThat(asked).isNotEmpty();
+  }
+
+  @Test
   void schedule_ofAPipelineWithAnEmptyFolder_isRefused_untilARemedyIsFollowed() throws IOException {
     Path inbox = Files.createDirectories(temp.resolve("data/inbox"));
     Files.writeString(temp.resolve("data/reference"), "");

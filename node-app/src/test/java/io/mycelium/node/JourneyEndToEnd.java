@@ -178,7 +178,7 @@ final class JourneyEndToEnd {
         """
         mycelium task submit --id long --component books --operation tick --on worker-1
         mycelium wait task long --for state=running
-        mycelium schedule add minutely --cron '* * * * *' --component books --operation count --each 'texts/*.txt'
+        mycelium schedule add minutely --cron '* * * * *' --component books --operation count --each 'texts/*.txt' --same-files
         mycelium down
         mycelium up --detach
         """);

@@ -115,11 +115,17 @@ final class ScheduleAddCommand extends FleetCommand {
   @Option(names = "--replace", description = "Replaces another rule of this name.")
   private boolean replace;
 
+  @Option(
+      names = "--same-files",
+      description = "Allows --each: every run works on the files that match now, as they are now.")
+  private boolean sameFiles;
+
   @Override
   public Integer call() {
     var _ = Refusals.ofIllegal(() -> new ScheduleName(name));
     CronLine line = Refusals.ofIllegal(() -> CronLine.parse(cron, timeZone));
     boolean isJob = each.isJob();
+    requireMeantFiles();
     Path file = inputFile;
     if (file != null
         && (!fields.isEmpty() || line().getParseResult().hasMatchedOption("--each-line"))) {
@@ -147,6 +153,17 @@ final class ScheduleAddCommand extends FleetCommand {
             items == null ? List.of() : each.store(client, items),
             webhook);
     return print(ScheduleVerbsCommand.shown(output, new ScheduleClient(client).add(body)));
+  }
+
+  private void requireMeantFiles() {
+    boolean hasGlob = line().getParseResult().hasMatchedOption("--each");
+    if (sameFiles && !hasGlob) {
+      throw usage("--same-files needs --each");
+    }
+    if (hasGlob && !sameFiles) {
+      throw new RefusedException(
+          "--each is read only now, so no run would see a new or changed file; if that is meant, add --same-files. For files that arrive later, schedule a pipeline whose first step reads their folder, as in docs/operating/inbox.md");
+    }
   }
 
   private TaskTemplate template(ApiClient client, byte[] input) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Today's program runs the guides of the last release, unchanged. */
+/** Today's program runs the guides of the last release, with only their upgrade steps applied. */
 @Tag("upgrade")
 final class ReleasedGuidesEndToEnd {
   @RegisterExtension
@@ -38,6 +38,7 @@ final class ReleasedGuidesEndToEnd {
             .run(
                 """
                 git -C '%1$s' archive %2$s docs/operating | tar -x
+                sed -i '/^mycelium schedule add nightly /s/nightly/& --same-files/' docs/operating/jobs.md
                 mycelium release install-bundled pipelines --home '%1$s'
                 """
                     .formatted(fleet.projectHome(), ReleasedClientsEndToEnd.RELEASE_COMMIT));
