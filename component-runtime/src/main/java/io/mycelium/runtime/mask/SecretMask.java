@@ -38,6 +38,7 @@ public final class SecretMask {
   private static final int MAX_PIECE_BYTES = 64;
 
   private static final int STORED_PIECE_BYTES = 12;
+  private static final int WORD_SHIFT = Integer.numberOfTrailingZeros(Long.SIZE);
   private static final int BLOCK_BYTES = 64 << 10;
 
   /**
@@ -59,7 +60,7 @@ public final class SecretMask {
   private SecretMask(long salt, List<Piece> pieces) {
     this.salt = salt;
     this.byHead = pieces.stream().collect(Collectors.groupingBy(Piece::head));
-    pieces.forEach(piece -> heads[piece.head() / Long.SIZE] |= 1L << piece.head());
+    pieces.forEach(piece -> heads[piece.head() >>> WORD_SHIFT] |= 1L << piece.head());
   }
 
   /** The mask of these values. */
@@ -87,19 +88,19 @@ public final class SecretMask {
               int from = number * form.limit() / count;
               int length = (number + 1) * form.limit() / count - from;
               return new Piece(
-                  hash(form, from),
+                  hash(form.getInt(from)),
                   middle(form, from, length),
                   (byte) length,
                   digest(form, from, length, salt));
             });
   }
 
-  private static char hash(ByteBuffer text, int at) {
-    return (char) ((text.getInt(at) * 0x9e3779b1) >>> Character.SIZE);
+  private static char hash(int fourBytes) {
+    return (char) ((fourBytes * 0x9e3779b1) >>> Character.SIZE);
   }
 
   private static byte middle(ByteBuffer text, int from, int length) {
-    return (byte) hash(text, from + (length - MIN_BYTES) / 2);
+    return (byte) hash(text.getInt(from + (length - MIN_BYTES) / 2));
   }
 
   private static long digest(ByteBuffer text, int from, int length, long salt) {
@@ -166,19 +167,27 @@ public final class SecretMask {
 
   /** The pieces in a text, in the order of their beginnings. They may overlap. */
   private List<Match> find(byte[] text) {
-    ByteBuffer compared = ByteBuffer.wrap(SecretForms.compared(text));
+    byte[] compared = SecretForms.compared(text);
     List<Match> matches = new ArrayList<>();
-    for (int at = 0; at <= compared.limit() - MIN_BYTES; at++) {
-      char head = hash(compared, at);
-      if ((heads[head / Long.SIZE] & (1L << head)) != 0) {
-        for (Piece piece : Objects.requireNonNull(byHead.get(head))) {
-          if (isAt(compared, at, piece)) {
-            matches.add(new Match(at, at + piece.length()));
-          }
-        }
+    // This runs for each logged byte, and must be fast without the optimizing compiler too.
+    long[] known = heads;
+    int window = 0;
+    for (int last = 0; last < compared.length; last++) {
+      window = window << Byte.SIZE | (compared[last] & 0xff);
+      char head = hash(window);
+      if ((known[head >>> WORD_SHIFT] & (1L << head)) != 0 && last + 1 >= MIN_BYTES) {
+        addMatches(ByteBuffer.wrap(compared), last + 1 - MIN_BYTES, head, matches);
       }
     }
     return matches.isEmpty() ? matches : placed(matches, text);
+  }
+
+  private void addMatches(ByteBuffer compared, int at, char head, List<Match> matches) {
+    for (Piece piece : Objects.requireNonNull(byHead.get(head))) {
+      if (isAt(compared, at, piece)) {
+        matches.add(new Match(at, at + piece.length()));
+      }
+    }
   }
 
   private boolean isAt(ByteBuffer compared, int at, Piece piece) {
