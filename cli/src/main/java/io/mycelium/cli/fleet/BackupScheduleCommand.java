@@ -13,6 +13,7 @@ import io.mycelium.machine.backup.BackupFolder;
 import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.BackupPlan;
 import io.mycelium.machine.backup.BackupSchedule;
+import io.mycelium.machine.backup.Disks;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
@@ -144,7 +145,7 @@ public final class BackupScheduleCommand extends CommandGroup {
   private static List<String> warnings(FleetDirectory fleet, Path place) {
     List<String> warnings = new ArrayList<>();
     try {
-      if (Files.getFileStore(place).equals(Files.getFileStore(fleet.root()))) {
+      if (Disks.SYSTEM.overlap(place, fleet.root())) {
         warnings.add(
             "%s is on the disk of the fleet directory; mount another one there, or copy the folder elsewhere"
                 .formatted(place));

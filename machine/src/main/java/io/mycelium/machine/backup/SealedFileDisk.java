@@ -2,8 +2,6 @@ package io.mycelium.machine.backup;
 
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.JournalSetup;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -13,22 +11,15 @@ public final class SealedFileDisk {
 
   /** Whether the journal could outlive the disk of a folder. */
   public static boolean isOutlivedByJournal(FleetDirectory fleet, Path folder) {
-    return JournalSetup.current(fleet.root()).isPresent() || !isSame(fleet.journal(), folder);
+    return JournalSetup.current(fleet.root()).isPresent()
+        || !Disks.SYSTEM.areSame(fleet.journal(), folder);
   }
 
   /** A warning if a backup counts as a second copy, although it would be lost with the first. */
   public static Optional<String> warning(FleetDirectory fleet, Path backup) {
-    return isSame(fleet.root(), backup) && isOutlivedByJournal(fleet, fleet.root())
+    return Disks.SYSTEM.overlap(fleet.root(), backup) && isOutlivedByJournal(fleet, fleet.root())
         ? Optional.of(
             "the backup is on the disk of the fleet directory. With journal.retention, sealed events leave the journal once a backup has them, and can then be lost with this disk: copy each backup to another one")
         : Optional.empty();
-  }
-
-  private static boolean isSame(Path one, Path other) {
-    try {
-      return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
-    } catch (IOException unknown) {
-      return false;
-    }
   }
 }
