@@ -37,7 +37,7 @@ final class PostgresHost implements StoreHosts {
   }
 
   private static String at(String server) {
-    return "postgresql://fleet:fleet@%s/fleet".formatted(server);
+    return "postgresql://fleet:fleet@%s/fleet?sslmode=disable".formatted(server);
   }
 
   @Override

@@ -25,7 +25,10 @@ final class ListedFaultsEndToEnd {
       new HostFleetExtension(
           () ->
               HostFleet.onPostgres(
-                  FleetPlan.aFleet().withNodes(3).publishing("network-services", "10m")));
+                  FleetPlan.aFleet()
+                      .withSetting("mycelium.problems.ignore", "\"journal-unsafe:durability\"")
+                      .withNodes(3)
+                      .publishing("network-services", "10m")));
 
   private final HostFleet fleet = FLEET.fleet();
   private final HostNode observer = fleet.nodes().getFirst();

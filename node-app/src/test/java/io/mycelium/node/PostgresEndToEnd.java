@@ -127,6 +127,7 @@ final class PostgresEndToEnd {
     assertThat(fleet.run("doctor").output())
         .contains("synchronous_standby_names is empty")
         .doesNotContain("fsync");
+    awaitOutput("journal-unsafe:durability", "get", "problems", "-o", "json");
     JournalContent running = JournalContent.of(fleet);
     Path live = temp.resolve("live.backup");
     fleet.done("backup", live.toString());

@@ -53,6 +53,8 @@ public enum ProblemCode {
   SEALING_FAILING,
   /** A sealed file is missing or damaged. */
   SEALED_FILE_LOST,
+  /** The journal's database may lose acknowledged events, or its identity is not checked. */
+  JOURNAL_UNSAFE,
   /** The scheduled backups of a machine fail, hang or are paused. */
   BACKUP_FAILING,
   /** The last backup is old, or there is none. */

@@ -53,7 +53,9 @@ public record JournalReturn(FleetDirectory fleet, JournalLocation back, JournalL
   /** Closes a complete copy, and returns the address to which the journal went from there. */
   private Optional<String> close(String address) {
     JournalLocation copy =
-        address.equals(known.toString()) ? known : JournalSetup.settings(fleet.root(), address);
+        address.equals(known.toString())
+            ? known
+            : JournalSetup.settings(fleet.root(), address, true);
     if (!JournalSetup.holdsJournalOf(fleet, copy)) {
       return Optional.empty();
     }

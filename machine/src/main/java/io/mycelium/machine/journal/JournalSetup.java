@@ -59,10 +59,23 @@ public final class JournalSetup {
 
   /** The location at an address, from the fleet's settings, the environment and its last start. */
   public static JournalLocation settings(Path root, String address) {
+    return settings(root, address, current(root).filter(last -> isOf(last, address)).isPresent());
+  }
+
+  private static boolean isOf(JournalLocation stored, String address) {
+    return stored.toString().equals(address)
+        || (PostgresUrl.matches(address)
+            && refusing(() -> PostgresUrl.parse(address, System.getenv()).isAt(stored)));
+  }
+
+  /** The same; an address that {@code isStored} keeps the check of the server that it has had. */
+  static JournalLocation settings(Path root, String address, boolean isStored) {
     return refusing(
         () -> {
           JournalLocation given =
-              PostgresUrl.matches(address) ? postgres(root, address) : cassandra(root, address);
+              PostgresUrl.matches(address)
+                  ? postgres(root, address, isStored)
+                  : cassandra(root, address);
           return withCurrentPassword(root, given);
         });
   }
@@ -89,8 +102,11 @@ public final class JournalSetup {
     return settings;
   }
 
-  private static JournalLocation postgres(Path root, String address) {
-    PostgresSettings given = PostgresUrl.parse(address, System.getenv());
+  private static JournalLocation postgres(Path root, String address, boolean isStored) {
+    PostgresSettings given =
+        isStored
+            ? PostgresUrl.parse(address, System.getenv())
+            : PostgresUrl.parseNew(address, System.getenv());
     given.requireDriver();
     given.address().authorities().ifPresent(file -> requireFile("sslrootcert", file));
     // The environment may be meant for another database, so a known password is not given up

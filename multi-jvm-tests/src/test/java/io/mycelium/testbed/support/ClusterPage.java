@@ -70,6 +70,8 @@ public final class ClusterPage {
     }
     ProcessBuilder bash = host.command("bash", "-euo", "pipefail", "-c", copy.replaceAll(""));
     bash.environment().put("MYCELIUM_SKIP_BUILD", "1");
+    // The trial server has no TLS.
+    bash.environment().put("PGSSLMODE", "disable");
     bash.environment()
         .merge(
             "PATH",

@@ -14,8 +14,10 @@ import io.mycelium.distribution.release.Release;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.LastBackup;
+import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.machine.join.JoinTokens;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.machine.settings.ProblemSettings;
@@ -27,6 +29,7 @@ import io.mycelium.node.outage.WriteProbe;
 import io.mycelium.node.problem.BackupProblems;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.CopyProblems;
+import io.mycelium.node.problem.DatabaseProblems;
 import io.mycelium.node.problem.EnvironmentProblems;
 import io.mycelium.node.problem.Expiries;
 import io.mycelium.node.problem.Finding;
@@ -67,6 +70,7 @@ final class ProblemWiring {
   private final Supplier<ProblemSettings> settings;
   private final Supplier<ProblemTimes> times;
   private final WriteProbe writes;
+  private final DatabaseProblems database;
   private final MemberChecks members;
   private final ProblemBoard board;
   private volatile @Nullable Instant founded;
@@ -79,6 +83,10 @@ final class ProblemWiring {
     this.settings = context.live().reading(ProblemSettings::from);
     this.times = context.live().reading(ProblemTimes::from);
     this.writes = features.writes;
+    FleetDirectory directory = context.self().directory();
+    this.database =
+        new DatabaseProblems(
+            directory.nodeNames().getFirst(), JournalSetup.current(directory.root()).orElse(null));
     Supplier<QueueLimits> queue = context.live().reading(QueueLimits::from);
     this.members =
         new MemberChecks(
@@ -100,6 +108,7 @@ final class ProblemWiring {
                         queue.get().maxInputBytes()),
                     Stream.of(
                             unwritableJournal(),
+                            database.current(),
                             proof.sealingProblems(),
                             BackupProblems.ofKeys(context.self().directory(), settings.get()),
                             features.gateway.problems(),
@@ -148,6 +157,10 @@ final class ProblemWiring {
   void start() {
     context.repeatBlocking("listing the problems", EVERY, board::current);
     context.repeatBlocking("testing a write to the journal", WriteProbe.TICK, writes);
+    Runnable judge =
+        () -> JournalSetup.health(context.self().directory().root()).ifPresent(database::judge);
+    context.blocking().execute(judge);
+    context.repeatBlocking("checking the database's settings", DatabaseProblems.EVERY, judge);
   }
 
   private List<Problem> unwritableJournal() {

@@ -31,6 +31,9 @@ final class Connector {
   /** The states with which PostgreSQL, PgBouncer and Supavisor refuse one client too many. */
   private static final List<String> MAYBE_FULL = List.of(TOO_MANY, POOLER_REFUSED, "XX000");
 
+  private static final String TLS_REMEDY =
+      "name the CA of a certificate for this host name with sslrootcert=FILE in the address; to leave the server's identity unchecked, give sslmode=require without sslrootcert, or sslmode=disable if it has no TLS";
+
   private static final int CONNECT_SECONDS = 3;
 
   /** More than the time for which a write waits for its turn. */
@@ -141,11 +144,17 @@ final class Connector {
     }
     if (failure.getCause() instanceof SSLException
         || failure.getCause() instanceof GeneralSecurityException) {
-      return "failed the check of TLS (%s); check sslmode and sslrootcert".formatted(said);
+      return "failed the check of TLS (%s); %s".formatted(said, TLS_REMEDY);
     }
     if (failure.getCause() instanceof IOException cause) {
       return "does not answer (%s); check the address, and that PostgreSQL listens there"
           .formatted(cause instanceof UnknownHostException ? "unknown host" : cause.getMessage());
+    }
+    // The driver gives this state to a server without TLS, and to a missing password.
+    if ("verify-full".equals(address.parameters().get(PostgresAddress.SSL_MODE))
+        && failure.getSQLState().equals("08004")) {
+      return "can't be verified, or refused the login (%s); check the password in %s, and %s"
+          .formatted(said, PostgresUrl.PASSWORD_VARIABLE, TLS_REMEDY);
     }
     if (failure.getSQLState().equals(POOLER_REFUSED)) {
       return "refused the connection (%s); check that PostgreSQL runs behind this pooler, and then the database's name, the user and the password"

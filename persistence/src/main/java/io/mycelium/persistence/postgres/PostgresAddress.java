@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -29,6 +30,10 @@ public record PostgresAddress(
 
   /** The value of {@link #AUTHORITIES} for those of the system. */
   static final String SYSTEM = "system";
+
+  /** Other names are not resolved, since the answer could change. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1]):\\d+");
 
   private static final int DEFAULT_PORT = 5432;
   private static final Map<String, List<String>> CHOICES =
@@ -87,6 +92,13 @@ public record PostgresAddress(
   /** The PEM file with the authorities that TLS trusts, if the address names one. */
   public Optional<String> authorities() {
     return Optional.ofNullable(parameters.get(AUTHORITIES)).filter(file -> !file.equals(SYSTEM));
+  }
+
+  /** Whether a server beyond loopback goes unchecked although nobody has chosen that. */
+  public boolean lacksSslMode() {
+    return !parameters.containsKey(SSL_MODE)
+        && !SYSTEM.equals(parameters.get(AUTHORITIES))
+        && !contactPoints.stream().allMatch(LOOPBACK.asMatchPredicate());
   }
 
   /** The same with the authorities in another file. */

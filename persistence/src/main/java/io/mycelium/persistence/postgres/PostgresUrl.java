@@ -4,6 +4,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +21,7 @@ public final class PostgresUrl {
   /** The environment variable with the password. */
   public static final String PASSWORD_VARIABLE = "PGPASSWORD";
 
+  private static final String MODE_VARIABLE = "PGSSLMODE";
   private static final Pattern SCHEME = Pattern.compile("(?i)\\s*(?:jdbc:)?postgres(?:ql)?:");
   private static final Pattern WHOLE =
       Pattern.compile(
@@ -35,7 +37,7 @@ public final class PostgresUrl {
           "user",
           "PGUSER",
           PostgresAddress.SSL_MODE,
-          "PGSSLMODE",
+          MODE_VARIABLE,
           PostgresAddress.AUTHORITIES,
           "PGSSLROOTCERT",
           PostgresAddress.CHANNEL_BINDING,
@@ -50,6 +52,19 @@ public final class PostgresUrl {
   /** Whether the text is meant as an address of PostgreSQL. */
   public static boolean matches(String text) {
     return SCHEME.matcher(text).lookingAt();
+  }
+
+  /**
+   * Parses a URL that no fleet has stored yet: beyond loopback, it verifies its server by default.
+   */
+  public static PostgresSettings parseNew(String text, Map<String, String> environment) {
+    PostgresSettings plain = parse(text, environment);
+    if (!plain.address().lacksSslMode()) {
+      return plain;
+    }
+    Map<String, String> verifying = new HashMap<>(environment);
+    verifying.put(MODE_VARIABLE, "verify-full");
+    return parse(text, verifying);
   }
 
   /** Parses a URL. Errors never repeat a password. */

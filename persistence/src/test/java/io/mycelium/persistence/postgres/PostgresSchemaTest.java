@@ -49,6 +49,7 @@ final class PostgresSchemaTest {
     assertThat(refusal(at("fleet:fleet", "none"))).contains("createdb --owner fleet none");
     assertThat(refusal(at("fleet:fleet", "latin"))).contains("LATIN1", "--encoding UTF8");
     assertThat(refusal(at("fleet:fleet", "fleet?schema=shop"))).contains("is not empty", "orders");
+    assertThat(refusal(at("fleet:fleet", "fleet?sslmode=verify-full"))).contains("sslmode=disable");
     assertThat(refusal(at("fleet:fleet", "fleet?sslmode=require"))).contains("sslmode");
     assertThat(refusal("postgresql://fleet@127.0.0.1:%d/fleet".formatted(SparePorts.next())))
         .contains("does not answer", "Connection refused");
