@@ -150,6 +150,7 @@ final class ScheduledBackupEndToEnd {
     assertThat(fleet.refused("restore", "--check", single)).contains("lacks 1 archives");
     assertThat(fleet.done("restore", "--check", single, "--allow-missing"))
         .contains("it lacks 1 archives");
+    Files.move(temp.resolve("moved"), fleet.data().resolve("archive"));
   }
 
   private Path sealAll() throws IOException {

@@ -15,6 +15,7 @@ import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.backup.BackupFolder;
 import io.mycelium.machine.backup.BackupSchedule;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.FleetBackup;
@@ -90,6 +91,9 @@ public final class BackupCommand extends FleetCommand {
     // INVARIANT: the components before the journal, which must know what their files refer to.
     try (ComponentBackup components = new ComponentBackup(directory)) {
       leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec())));
+      if (noFiles) {
+        components.leaveOutStoredFiles();
+      }
       boolean shared = Machine.of(fleet.data()).isPresent();
       List<String> missing = new ArrayList<>();
       if (shared && Files.notExists(target)) {
@@ -131,7 +135,7 @@ public final class BackupCommand extends FleetCommand {
    * since opening a stopped journal may migrate or create it.
    */
   private Gaps findGaps(FleetDirectory directory, Path backup, boolean putBack) {
-    if (Files.notExists(directory.archives()) && WardenClient.find(fleet.data()).isEmpty()) {
+    if (directory.nodeNames().isEmpty()) {
       return new Gaps(List.of(), true, false);
     }
     List<String> gaps = new ArrayList<>();
@@ -156,10 +160,11 @@ public final class BackupCommand extends FleetCommand {
           });
     } catch (IOException | RuntimeException e) {
       // The backup is valid without this check, and a damaged log must not fail it.
+      boolean foundNone = gaps.isEmpty();
       gaps.add(
           "any archives or sealed files that archive/ lacks (%s): 'mycelium restore --check' finds them"
               .formatted(OperatorWords.of(e)));
-      return new Gaps(gaps, true, false);
+      return new Gaps(gaps, foundNone, false);
     }
   }
 
@@ -201,6 +206,7 @@ public final class BackupCommand extends FleetCommand {
             made,
             "backed up %s\nleft out: %s".formatted(holds, String.join("\nleft out: ", leftOut)));
     if (!complete) {
+      BackupFolder.markIncomplete(file);
       throw new RefusedException(
           "%s is incomplete: keep it, but correct the causes that the output names, and take another backup"
               .formatted(file));
@@ -233,15 +239,7 @@ public final class BackupCommand extends FleetCommand {
       return Unfinished.of(
               "The warden goes on writing %s, and deletes it if that fails".formatted(target),
               "The backup is complete when this succeeds: unzip -tq " + name)
-          .onExit(
-              err(),
-              () ->
-                  warden
-                      .get()
-                      .order(
-                          noFiles ? "backup-without-files" : "backup",
-                          target.toString(),
-                          progress));
+          .onExit(err(), () -> warden.get().order("backup", target.toString(), progress));
     }
     return Unfinished.of(
             "The backup has stopped, and %s is incomplete".formatted(target),

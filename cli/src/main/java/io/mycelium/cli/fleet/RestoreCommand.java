@@ -15,6 +15,7 @@ import io.mycelium.machine.backup.SharedRestore;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.journal.RestoreHold;
@@ -41,6 +42,8 @@ public final class RestoreCommand extends FleetCommand {
       "; revocations and erasures since the backup are undone, so repeat them";
   private static final String NEW_CHECKPOINTS =
       "; this machine's earlier checkpoints are not restored, so 'audit verify' shows a change before now only by the checkpoints of other members, an earlier export or a witness";
+  private static final String OLDER_JOURNAL =
+      "; that journal lacks events which the backup has, so to keep those, restore into an empty schema or keyspace instead, or else repeat the lost revocations";
   private static final String ONE_COPY =
       "; never run it beside the original, since it runs the same tasks and services";
   private static final String RETURNING_WORKERS =
@@ -160,11 +163,13 @@ public final class RestoreCommand extends FleetCommand {
       JournalLocation location = locate(journal, shown, target);
       FleetDirectory here = FleetDirectory.open(data).orElseThrow();
       if (JournalSetup.holdsJournalOf(here, location)) {
+        boolean older = JournalLoss.holdIfOlder(here, location);
         JournalRestore.attach(here, location);
         target.finish();
         return result(
             "%s; it uses the fleet's journal at %s, which is unchanged"
                     .formatted(restored, location)
+                + (older ? OLDER_JOURNAL + RestoreHold.NOTICE : "")
                 + NEW_CHECKPOINTS,
             true,
             status);

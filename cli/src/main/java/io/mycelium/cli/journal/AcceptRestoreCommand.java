@@ -87,6 +87,9 @@ public final class AcceptRestoreCommand extends FleetCommand {
       throw new RefusedException(
           "the warden serves the embedded journal; run 'mycelium down' first");
     }
+    if (current.isEmpty() && JournalFiles.exist(here.journal())) {
+      var _ = JournalLoss.holdIfOlder(here, location);
+    }
     String further = admitNodes(here, location, reopen);
     try {
       JournalRestore.accept(here, location);
@@ -110,7 +113,8 @@ public final class AcceptRestoreCommand extends FleetCommand {
       }
       RestoreHold hold = new RestoreHold(store.records());
       // INVARIANT: before the records go, since nodes may then start.
-      if (moved.isPresent() || JournalLoss.isRolledBack(here, store.records())) {
+      if (moved.isPresent()
+          || JournalLoss.isRolledBack(here, store.records(), store.guard().orElse(null))) {
         hold.begin();
       }
       JournalLoss.accept(store.records());

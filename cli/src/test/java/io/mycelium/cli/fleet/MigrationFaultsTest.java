@@ -12,6 +12,8 @@ import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.cli.journal.AcceptRestoreCommand;
 import io.mycelium.distribution.SparePorts;
+import io.mycelium.machine.backup.FleetBackup;
+import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
@@ -22,11 +24,14 @@ import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.journal.JournalStart;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.RollbackGuard;
 import io.mycelium.persistence.h2.server.JournalFiles;
 import io.mycelium.persistence.postgres.PostgresServer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -155,6 +160,48 @@ final class MigrationFaultsTest {
     JournalStart.prepare(root, null, () -> {});
     assertUses(first);
     assertThat(ids()).containsExactly("Test|late", "Test|later");
+  }
+
+  private static boolean isHeld(String address) {
+    try (JournalStore store = PostgresServer.open(address)) {
+      return new RestoreHold(store.records()).isHeld();
+    }
+  }
+
+  @Test
+  void acceptedStore_isHeld_onlyIfItLacksTheEventThatANodeHasSeen() throws IOException {
+    fleet.admit("node-1", InstantSource.system(), new SecureRandom());
+    migrate(first);
+    write(first, "kept");
+    Path seen = fleet.node("node-1").resolve("journal.seen");
+
+    try (JournalStore store = PostgresServer.open(first)) {
+      RollbackGuard guard = store.guard().orElseThrow();
+      assertThat(guard.advance()).isTrue();
+      Files.writeString(seen, guard.mark().index() + " " + guard.mark().digest());
+    }
+    var _ = AcceptRestoreCommand.accept(root, null, false);
+    assertThat(isHeld(first)).isFalse();
+
+    Files.writeString(seen, "99 ");
+    assertThat(AcceptRestoreCommand.accept(root, null, false)).contains(RestoreHold.COMMAND);
+    assertThat(isHeld(first)).isTrue();
+  }
+
+  @Test
+  void storeThatIsOlderThanARestoredBackup_isHeld(@TempDir Path elsewhere) {
+    migrate(first);
+    write(first, "early");
+    migrate(second);
+    write(second, "revocation");
+    Path backup = elsewhere.resolve("backup");
+    FleetBackup.ofStopped(root, backup, _ -> {});
+    FleetRestore.into(backup, elsewhere.resolve("fleet"), _ -> {});
+    FleetDirectory restored = FleetDirectory.open(elsewhere.resolve("fleet")).orElseThrow();
+
+    assertThat(JournalLoss.holdIfOlder(restored, PostgresServer.settings(second))).isFalse();
+    assertThat(JournalLoss.holdIfOlder(restored, PostgresServer.settings(first))).isTrue();
+    assertThat(isHeld(first)).isTrue();
   }
 
   @Test

@@ -102,6 +102,9 @@ final class RestoreCommandTest {
     assertThat(restored(fleet, temp.resolve("without")))
         .contains("lacks 1 archives or sealed files", seal.name(), "journal.sealed-folder");
 
+    assertThat(run(1, "backup", temp + "/lacking.backup", "--data", fleet.root().toString()))
+        .contains("1 sealed files");
+
     Files.write(Files.createDirectories(fleet.archives()).resolve(seal.name()), none);
     assertThat(restored(fleet, temp.resolve("with"))).doesNotContain("sealed");
   }
@@ -146,7 +149,13 @@ final class RestoreCommandTest {
     Files.write(group.resolve(hex.substring(0, 2) + "0".repeat(62)), new byte[1]);
     assertThat(run(1, "backup", temp + "/lacking.backup", "--data", data))
         .contains("1 damaged files", "is incomplete");
-    assertThat(temp.resolve("lacking.backup")).exists();
+    Path alone = Files.createDirectory(temp.resolve("alone"));
+    Files.move(temp.resolve("lacking.backup"), alone.resolve("moved.backup"));
+    assertThat(run(1, "restore", "--check", alone.toString())).contains("lacks files");
+    run(0, "restore", "--check", alone + "/moved.backup");
+    Files.copy(temp.resolve("whole.backup"), alone.resolve("unverified.backup"));
+    Files.delete(alone.resolve("moved.backup"));
+    assertThat(run(1, "restore", "--check", alone.toString())).contains("failed its trial");
     run(0, "backup", temp + "/bare.backup", "--no-files", "--data", data);
     assertThat(run(1, "backup-schedule", "run", "--data", data)).contains("is incomplete");
     assertThat(run(1, "restore", "--check", folder)).contains("000002-", "lacks files");

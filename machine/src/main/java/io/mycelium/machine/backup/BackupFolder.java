@@ -7,8 +7,13 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.PrivateFiles;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -70,17 +75,41 @@ public record BackupFolder(Path path, String fleet) {
   }
 
   /** Whether a backup has been written without files that it should have. */
-  static boolean isIncomplete(Path file) {
+  private static boolean isIncomplete(Path file) {
     return file.toString().endsWith(INCOMPLETE + ".backup");
   }
 
-  /** The backups that may be the newest: the last numbered one, and all with names of their own. */
+  /** Marks a written backup in the comment of its zip file, which goes with every copy. */
+  public static void markIncomplete(Path file) {
+    byte[] comment = INCOMPLETE.getBytes(StandardCharsets.US_ASCII);
+    try (FileChannel zip =
+        FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+      // A zip file ends with the length of its comment. It stays readable between these writes.
+      long end = zip.size();
+      var _ = zip.write(ByteBuffer.wrap(comment), end);
+      zip.force(true);
+      var _ = zip.write(ByteBuffer.wrap(new byte[] {(byte) comment.length}), end - Short.BYTES);
+      zip.force(true);
+    } catch (IOException e) {
+      throw new WardenException(
+          "%s is incomplete, and can't be marked so: %s".formatted(file, e), e);
+    }
+  }
+
+  /** Whether a backup is incomplete by its name or its mark. */
+  static boolean isMarkedIncomplete(Path file) throws IOException {
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      return isIncomplete(file) || INCOMPLETE.equals(zip.getComment());
+    }
+  }
+
+  /** The backups that may be the newest: the last numbered one, and all with other names. */
   List<Path> candidates() {
     return Stream.concat(
             backups().stream().limit(1),
             ComponentArchives.list(path).stream()
                 .filter(file -> file.toString().endsWith(".backup") && Files.isRegularFile(file))
-                .filter(file -> number(file) == 0 && !file.equals(unverified())))
+                .filter(file -> number(file) == 0))
         .toList();
   }
 

@@ -77,6 +77,21 @@ public final class ComponentBackup implements Closeable {
     return fleet.root().resolve("backup.components");
   }
 
+  private static Path noStoredFiles(FleetDirectory fleet) {
+    return staging(fleet).resolve("no-stored-files");
+  }
+
+  /** Asks the warden for a backup without stored files, in a way that an older one ignores. */
+  public void leaveOutStoredFiles() {
+    PrivateFiles.createDirectories(noStoredFiles(fleet));
+    DirectoryOwner.handOver(fleet.root(), staging(fleet));
+  }
+
+  /** Whether the running backup is to have the stored files. */
+  public static boolean wantsStoredFiles(FleetDirectory fleet) {
+    return Files.notExists(noStoredFiles(fleet));
+  }
+
   /** The collected archives, by their names in a backup. */
   static Map<String, Path> collected(FleetDirectory fleet) {
     Map<String, Path> archives = new LinkedHashMap<>();

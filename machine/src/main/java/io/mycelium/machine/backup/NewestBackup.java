@@ -23,7 +23,7 @@ public final class NewestBackup {
   private NewestBackup() {}
 
   /** A backup, whose machine is known by the name of its first node. */
-  private record Found(Path file, String fleet, String machine, Instant time) {
+  private record Found(Path file, String fleet, String machine, Instant time, boolean incomplete) {
     String line() {
       return "\n  %s (%s of fleet %s, %s)".formatted(file, machine, fleet, time);
     }
@@ -42,30 +42,37 @@ public final class NewestBackup {
                   newest.size(),
                   newest.values().stream().map(Found::line).collect(Collectors.joining())));
     }
-    Path file = first(all, folder, "backup");
-    if (BackupFolder.isIncomplete(file)) {
+    Found found = first(all, folder, "backup");
+    if (found.incomplete()) {
       throw new WardenException(
-          "the newest backup, %s, lacks files that an older one may have; name the file to restore. The newest one without '-incomplete' in its name lacks none"
-              .formatted(file));
+          "the newest backup, %s, lacks files that an older one may have; compare them with 'mycelium restore --check FILE', and name the file to restore"
+              .formatted(found.file()));
     }
-    return file;
+    return found.file();
   }
 
   /** The backup with the newest journal of a fleet, whichever machine has taken it. */
   public static Path ofFleet(Path folder, String fleet) {
     return first(
-        newestFirst(folder).stream().filter(each -> each.fleet().equals(fleet)).toList(),
-        folder,
-        "backup of fleet " + fleet);
+            newestFirst(folder).stream().filter(each -> each.fleet().equals(fleet)).toList(),
+            folder,
+            "backup of fleet " + fleet)
+        .file();
   }
 
-  private static Path first(List<Found> backups, Path folder, String wanted) {
+  private static Found first(List<Found> backups, Path folder, String wanted) {
     if (backups.isEmpty()) {
       throw new WardenException(
           "neither %s nor its subfolders have a %s that is named *.backup; name the file, or the folder of the backup schedule"
               .formatted(folder, wanted));
     }
-    return backups.getFirst().file();
+    Path newest = backups.getFirst().file();
+    if (newest.equals(new BackupFolder(newest.resolveSibling(""), "").unverified())) {
+      throw new WardenException(
+          "the newest backup, %s, has failed its trial restore; name it, or an older file that lacks the later events"
+              .formatted(newest));
+    }
+    return backups.getFirst();
   }
 
   private static List<Found> newestFirst(Path folder) {
@@ -81,7 +88,11 @@ public final class NewestBackup {
     try {
       BackupContents contents = FleetRestore.contents(file);
       return new Found(
-          file, contents.fleet(), contents.firstNode(), Instant.parse(contents.createdAt()));
+          file,
+          contents.fleet(),
+          contents.firstNode(),
+          Instant.parse(contents.createdAt()),
+          BackupFolder.isMarkedIncomplete(file));
     } catch (IOException | WardenException | DateTimeParseException e) {
       throw new WardenException(
           "%s may be the newest backup, but can't be read (%s); name the file to restore"

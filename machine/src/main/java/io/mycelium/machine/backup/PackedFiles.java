@@ -113,7 +113,7 @@ public final class PackedFiles {
     try (ZipFile zip = new ZipFile(backup.toFile())) {
       if (zip.getEntry(SharedEntry.LIST) == null) {
         return Optional.of(
-            "the inputs, outputs and logs of tasks, since the warden is of an older version: run 'mycelium restart', and repeat the backup");
+            "the inputs, outputs and logs of tasks, since the warden is of an older version: add --no-files, or repeat the backup after 'mycelium restart'");
       }
       ZipEntry damaged = zip.getEntry(DAMAGED);
       return damaged == null

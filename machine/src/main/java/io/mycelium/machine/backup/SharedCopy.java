@@ -110,6 +110,10 @@ final class SharedCopy {
   static void forEachStored(FleetDirectory fleet, StoredVisitor visitor) throws IOException {
     for (String node : fleet.nodeNames()) {
       Path files = new NodeFolders(fleet.node(node)).files();
+      if (Files.isSymbolicLink(files)) {
+        // Fails if its disk is not mounted.
+        var _ = files.toRealPath();
+      }
       for (int group = 0; group < FileFolder.GROUPS; group++) {
         for (Path file :
             ComponentArchives.list(files.resolve(HexFormat.of().toHexDigits((byte) group)))) {
@@ -173,9 +177,9 @@ final class SharedCopy {
         }
       }
     }
-    if (before != null) {
+    if (before != null || digits.isEmpty()) {
       lost.add(archive);
-    } else if (!digits.isEmpty()) {
+    } else {
       elsewhere.add(archive);
     }
   }

@@ -1,8 +1,22 @@
 package io.mycelium.machine.journal;
 
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.persistence.JournalLocation;
+import io.mycelium.persistence.RemoteStore;
+import io.mycelium.persistence.RollbackGuard;
 import io.mycelium.persistence.SharedRecords;
+import io.mycelium.persistence.StoredRow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The shared record by which a member that misses an event stops the others, which may not have
@@ -11,6 +25,7 @@ import java.util.Optional;
  */
 public final class JournalLoss {
   private static final String NAME = "loss";
+  private static final Pattern SEEN = Pattern.compile("(\\d{1,18}) ((?:\\p{XDigit}{64})?)");
 
   private JournalLoss() {}
 
@@ -26,14 +41,63 @@ public final class JournalLoss {
         .map(index -> describe(index, "another member"));
   }
 
+  /** The newest event that a node has seen. Its file is not forced to disk, so it may be empty. */
+  public static RollbackGuard.Mark seen(Path file) {
+    try {
+      Matcher line = SEEN.matcher(Files.readString(file));
+      return line.lookingAt()
+          ? new RollbackGuard.Mark(Long.parseLong(line.group(1)), line.group(2))
+          : RollbackGuard.Mark.START;
+    } catch (IOException none) {
+      return RollbackGuard.Mark.START;
+    }
+  }
+
   /**
-   * Whether the store that a machine accepts has lost events by itself. One that was filled from a
-   * backup or by a migration lists no member until that has started on it.
+   * Whether the store that a machine accepts has lost events for which it was never held. One that
+   * was filled from a backup or by a migration lists no member until that has started on it.
+   *
+   * @param guard the store's, if it can tell whether it has an event
    */
-  public static boolean isRolledBack(FleetDirectory machine, SharedRecords records) {
-    return refusal(records).isPresent()
-        || (JournalSetup.hasRun(machine)
-            && RecordCopies.listsMember(records, machine.nodeIds().values()));
+  public static boolean isRolledBack(
+      FleetDirectory machine, SharedRecords records, @Nullable RollbackGuard guard) {
+    boolean listed = RecordCopies.listsMember(records, machine.nodeIds().values());
+    RollbackGuard.Mark newest =
+        machine.nodeNames().stream()
+            .map(name -> seen(new NodeFolders(machine.node(name)).seenEvent()))
+            .max(Comparator.comparingLong(RollbackGuard.Mark::index))
+            .orElse(RollbackGuard.Mark.START);
+    if (refusal(records).isPresent()) {
+      return true;
+    }
+    if (guard == null || newest.equals(RollbackGuard.Mark.START)) {
+      return listed && JournalSetup.hasRun(machine);
+    }
+    guard.demand(newest);
+    return !guard.advance() && (listed || records.all(RestoreHold.KIND).isEmpty());
+  }
+
+  /** Holds a store that lacks the last event of a restored directory's journal; true if so. */
+  public static boolean holdIfOlder(FleetDirectory restored, JournalLocation location) {
+    return JournalSetup.refusing(
+        () -> {
+          try (FleetStore backup = FleetStore.open(restored.root());
+              RemoteStore store = JournalSetup.open(restored.root(), location)) {
+            long last = backup.reader().lastIndex();
+            // Sealing and archiving may have removed the event from either.
+            List<StoredRow> both =
+                Stream.of(backup.reader(), store.reader())
+                    .flatMap(journal -> journal.eventsAfter(Math.max(0, last - 1), 1).stream())
+                    .filter(row -> row.ordering() == last)
+                    .distinct()
+                    .toList();
+            boolean older = store.head() < last || both.size() > 1;
+            if (older) {
+              new RestoreHold(store.records()).begin();
+            }
+            return older;
+          }
+        });
   }
 
   /** Lets nodes run on this store again, unless they have seen a lost event themselves. */

@@ -62,7 +62,7 @@ public record RestoreHold(SharedRecords records) {
   public static ApiException refusal() {
     return new ApiException(
         ApiError.FORBIDDEN,
-        "the fleet was restored, and accepts no token until the owner of a member's fleet directory runs '%s'"
+        "the fleet was restored, and accepts no token until the owner of a member's fleet directory runs '%s'; before that, repeat the lost revocations there with --data DIR and without MYCELIUM_TOKEN"
             .formatted(COMMAND));
   }
 }

@@ -345,8 +345,8 @@ public final class Warden implements AutoCloseable {
   }
 
   /** Backs up the fleet. This is slow, so it must not run on the warden's thread. */
-  String backup(String file, boolean storedFiles, Consumer<String> progress) {
-    return plan.backup().write(Path.of(file), storedFiles, progress);
+  String backup(String file, Consumer<String> progress) {
+    return plan.backup().write(Path.of(file), progress);
   }
 
   /** Copies the journal for a scheduled backup; as slow as {@link #backup}. */

@@ -57,8 +57,7 @@ final class WardenDesk implements ControlServer.Desk {
         plan.passwords().accept(progress);
         yield "the journal has new passwords";
       }
-      case "backup" -> warden.backup(argument, true, progress);
-      case "backup-without-files" -> warden.backup(argument, false, progress);
+      case "backup" -> warden.backup(argument, progress);
       case "copy-journal" -> warden.copyJournal(progress);
       default -> throw new WardenException("unknown command '%s'".formatted(order.verb()));
     };

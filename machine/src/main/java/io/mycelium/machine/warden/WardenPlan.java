@@ -38,6 +38,6 @@ record WardenPlan(
   /** Writes a backup of the fleet into a file, and returns a description of its contents. */
   @FunctionalInterface
   interface BackupOrder {
-    String write(Path file, boolean storedFiles, Consumer<String> progress);
+    String write(Path file, Consumer<String> progress);
   }
 }

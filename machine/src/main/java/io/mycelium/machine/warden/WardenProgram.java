@@ -2,6 +2,7 @@ package io.mycelium.machine.warden;
 
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.ComponentArchives;
+import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.FleetBackup;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.backup.ScheduledBackup;
@@ -151,9 +152,13 @@ public final class WardenProgram {
               settings.ports(),
               journal.connectionFile(),
               HexFormat.of().formatHex(secret),
-              (file, storedFiles, progress) ->
+              (file, progress) ->
                   FleetBackup.write(
-                      fleet, copy -> journal.backup(copy, progress), file, storedFiles, progress),
+                      fleet,
+                      copy -> journal.backup(copy, progress),
+                      file,
+                      ComponentBackup.wantsStoredFiles(fleet),
+                      progress),
               progress ->
                   ScheduledBackup.copyJournal(fleet, copy -> journal.backup(copy, progress)),
               new NodeRenewal(fleet, CLOCK, random)::renew,

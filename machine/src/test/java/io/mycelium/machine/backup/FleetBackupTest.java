@@ -124,6 +124,13 @@ final class FleetBackupTest {
   }
 
   @Test
+  void backup_whoseStoredFilesAreNotMounted_isRefused() throws IOException {
+    Files.createSymbolicLink(fleet.node("node-1").resolve("files"), temp.resolve("unmounted"));
+
+    assertThatThrownBy(this::takeBackup).hasMessageContaining("node-1/files");
+  }
+
+  @Test
   void backup_toldToLeaveTheStoredFilesOut_hasNone() throws IOException {
     var _ = store("node-1", "one", "one");
     FleetBackup.ofStopped(fleet.root(), backup, false, _ -> {});

@@ -27,17 +27,17 @@ final class JournalLossTest {
             "node-1",
             "",
             "{\"id\": \"%s\"}".formatted(fleet.identity("node-1").nodeId()));
-    assertThat(JournalLoss.isRolledBack(fleet, store)).as("a restored machine").isFalse();
+    assertThat(JournalLoss.isRolledBack(fleet, store, null)).as("a restored machine").isFalse();
 
     Files.createFile(new NodeFolders(fleet.node("node-1")).seenReleases());
-    assertThat(JournalLoss.isRolledBack(fleet, store)).isTrue();
+    assertThat(JournalLoss.isRolledBack(fleet, store, null)).isTrue();
 
     MemoryRecords copy = new MemoryRecords();
     new RestoreHold(store).begin();
     RecordCopies.copy(store, copy);
     assertThat(new RestoreHold(copy).isHeld()).isTrue();
-    assertThat(JournalLoss.isRolledBack(fleet, copy)).as("a copy").isFalse();
+    assertThat(JournalLoss.isRolledBack(fleet, copy, null)).as("a copy").isFalse();
     JournalLoss.announce(copy, 7);
-    assertThat(JournalLoss.isRolledBack(fleet, copy)).isTrue();
+    assertThat(JournalLoss.isRolledBack(fleet, copy, null)).isTrue();
   }
 }

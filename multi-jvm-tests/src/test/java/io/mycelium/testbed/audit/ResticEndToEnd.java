@@ -66,7 +66,7 @@ final class ResticEndToEnd {
     shell("restic backup --host other --tag mycelium book.txt");
     assertThat(shell("restic snapshots --compact | grep -c 2025-06-01"))
         .isEqualToIgnoringWhitespace("6");
-    assertThat(run(commands("fetch")).output()).contains("File exists");
+    assertThat(run(commands("fetch")).output()).contains("has survived");
 
     shell("mycelium down");
     Path own = BackupPlan.read(fleet.directory()).orElseThrow().place();

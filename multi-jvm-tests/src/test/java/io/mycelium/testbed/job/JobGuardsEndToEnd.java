@@ -83,7 +83,8 @@ final class JobGuardsEndToEnd {
 
     String output = done("restore WORK/backup");
     FLEET.fleet().up();
-    Waiting.awaitTrue("the hold", LIMIT, () -> done("describe schedule often").contains("journal end-hold"));
+    Waiting.awaitTrue(
+        "the hold", LIMIT, () -> done("describe schedule often").contains("journal end-hold"));
     done("journal end-hold");
 
     Waiting.awaitTrue(

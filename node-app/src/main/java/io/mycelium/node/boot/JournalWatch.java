@@ -16,8 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +29,6 @@ final class JournalWatch {
 
   /** A migration waits longer than this for a sign of a running member. */
   private static final int TICKS_PER_MOVE = 4;
-
-  private static final Pattern STORED = Pattern.compile("(\\d{1,18}) ((?:\\p{XDigit}{64})?)");
 
   private final JournalStore store;
   private final Path file;
@@ -52,20 +48,8 @@ final class JournalWatch {
     this.store = store;
     this.file = file;
     this.lasting = lasting;
-    this.saved = read(file);
+    this.saved = JournalLoss.seen(file);
     store.guard().ifPresent(guard -> guard.demand(saved));
-  }
-
-  /** The file is not forced to disk, so a power loss may leave it empty. */
-  private static RollbackGuard.Mark read(Path file) {
-    try {
-      Matcher line = STORED.matcher(Files.readString(file));
-      return line.lookingAt()
-          ? new RollbackGuard.Mark(Long.parseLong(line.group(1)), line.group(2))
-          : RollbackGuard.Mark.START;
-    } catch (IOException none) {
-      return RollbackGuard.Mark.START;
-    }
   }
 
   /** Refuses the start if the node must not run on the store; false if that does not answer. */
