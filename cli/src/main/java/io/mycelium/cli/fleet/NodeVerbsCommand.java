@@ -5,7 +5,7 @@ import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.keys.NodeRemoveCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.task.NodeData;
+import io.mycelium.cli.task.DrainFollower;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.fleet.routes.NodesApi;
 import picocli.CommandLine.Command;
@@ -31,8 +31,7 @@ public final class NodeVerbsCommand extends CommandGroup {
   int drain(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
-      @Mixin DrainOptions running)
-      throws InterruptedException {
+      @Mixin DrainOptions running) {
     Unfinished unfinished =
         Unfinished.of(
             "The drain of %s goes on if the fleet has accepted it".formatted(node),
@@ -40,10 +39,7 @@ public final class NodeVerbsCommand extends CommandGroup {
                 + FleetOptions.word(node)
                 + verb.fleet.asOptions());
     try (Unfinished.Hook _ = unfinished.onExit(err())) {
-      running.drain(
-          verb.fleet.nodeId(node),
-          new DrainFollower(verb.fleet.client(), verb),
-          dataOn(verb, node));
+      running.drain(verb.fleet.nodeId(node), new DrainFollower(verb.fleet.client(), verb));
     }
     return ExitCodes.DONE;
   }
@@ -51,23 +47,15 @@ public final class NodeVerbsCommand extends CommandGroup {
   @Command(name = "resume", description = "Resumes placing tasks on a node.")
   int resume(
       @Mixin FleetCommand verb,
-      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node)
-      throws InterruptedException {
+      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node) {
     Unfinished unfinished =
         Unfinished.of(
             "The fleet goes on resuming %s if it has accepted that".formatted(node),
             "To return to it, repeat the command.");
     try (Unfinished.Hook _ = unfinished.onExit(err())) {
       new DrainFollower(verb.fleet.client(), verb)
-          .followAndNote(
-              NodesApi.RESUME_NODE.at(verb.fleet.nodeId(node)),
-              dataOn(verb, node),
-              NodeData.Step.RESUME);
+          .followAndNote(NodesApi.RESUME_NODE.at(verb.fleet.nodeId(node)), false);
     }
     return ExitCodes.DONE;
-  }
-
-  private static NodeData dataOn(FleetCommand verb, String node) {
-    return new NodeData(verb.fleet.client(), verb.fleet.nodeId(node), verb.spec());
   }
 }

@@ -14,6 +14,7 @@ import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.DrainWork;
@@ -21,6 +22,7 @@ import io.mycelium.fleet.routes.ReleasesApi.AppendedStatementFacts;
 import io.mycelium.fleet.routes.RemovalApi;
 import io.mycelium.fleet.routes.RemovalApi.RemovalFacts;
 import io.mycelium.fleet.routes.RemovalApi.RemovalOrder;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
@@ -61,7 +63,7 @@ public final class NodeRemoveCommand extends FleetCommand {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() {
     NodeId id = new NodeId(fleet.nodeId(node));
     String why = "";
     try {
@@ -72,14 +74,10 @@ public final class NodeRemoveCommand extends FleetCommand {
             "the worker %s is removed; its key is refused, and its name is free".formatted(node));
         return printNotes();
       }
-      // With --key this only finds out whether the node has the route.
-      var _ = follow(fleet.client(), id, new RemovalOrder(force || !by.isDraft(), true, ""));
-    } catch (RefusedException e) {
-      if (ApiError.NOT_FOUND.caused(e)) {
-        new OlderRemoval(fleet, id, spec())
-            .run(force, by.isDraft(), () -> revoke(id, signed -> Statements.send(fleet, signed)));
-        return ExitCodes.DONE;
+      if (by.isDraft()) {
+        var _ = follow(fleet.client(), id, new RemovalOrder(force, true, ""));
       }
+    } catch (RefusedException e) {
       if (by.isGiven() || !ApiError.FORBIDDEN.caused(e)) {
         throw e;
       }
@@ -117,13 +115,21 @@ public final class NodeRemoveCommand extends FleetCommand {
         throw e;
       }
       // The node that was asked is the one to remove.
-      answer = follow(fleet.nodes().withId(OlderRemoval.survivor(fleet, id)), id, order);
+      answer = follow(fleet.nodes().withId(survivor(id)), id, order);
     }
     JsonNode appended = answer.at("/facts/statement");
     return Json.MAPPER
         .createObjectNode()
         .put("name", Long.toString(Records.read(appended, AppendedStatementFacts.class).index()))
         .set("facts", appended);
+  }
+
+  /** The id of a member that stays; one that is reachable, if there is one. */
+  private String survivor(NodeId removed) {
+    return RemovalApi.survivors(
+            fleet.client().send(ResourcesApi.all(ResourceKind.NODES)).items(), removed)
+        .findFirst()
+        .orElseThrow(() -> new RefusedException(RemovalApi.onlyMember(removed)));
   }
 
   /** Shows the fleet's work until it ends, and returns the last answer. */

@@ -5,11 +5,13 @@ import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.LocalNodes;
-import io.mycelium.cli.task.NodeData;
+import io.mycelium.cli.task.DrainFollower;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.DrainWork;
 import io.mycelium.fleet.routes.NodeFacts;
+import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ResidentStatusFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.identity.NodeRenewal;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  */
 record RenewedNode(FleetCommand verb, String name, String old) {
   /** Refuses a running node with the last copy of such data. A stopped one can't move its data. */
-  void requireNoLastCopy() throws InterruptedException {
+  void requireNoLastCopy() {
     Path root = verb.fleet.data();
     if (LocalNodes.ready(root).stream().noneMatch(node -> node.name().equals(name))) {
       return;
@@ -38,13 +40,23 @@ record RenewedNode(FleetCommand verb, String name, String old) {
     ApiClient client = DirectoryAccess.asMachine(root);
     String forced = "renews the key, and moves that data to " + NodeRenewal.retired(root, name);
     if (hasFiles("storage-management")) {
-      new NodeData(client, old, verb.spec()).includingUnused().requireNoLastCopy(forced);
+      checkVolumes(new DrainFollower(client, verb), forced);
     }
     if (hasFiles("advanced-consensus")
         && ListedNode.all(client).stream().noneMatch(this::isOtherMember)) {
       throw new RefusedException(
           "%s is the only running member, so it has the last copy of the data of advanced-consensus; start or add other members first. Nothing was changed; --force %s"
               .formatted(name, forced));
+    }
+  }
+
+  private void checkVolumes(DrainFollower follower, String forced) {
+    follower.requireParameter("check");
+    DrainWork work = follower.follow(NodesApi.DRAIN_NODE.at(old).query("check", true), _ -> false);
+    if (!work.state().equals("done")) {
+      throw new RefusedException(
+          "%s. Nothing was changed; --force %s"
+              .formatted(follower.notes(work).orElse(work.reason()), forced));
     }
   }
 

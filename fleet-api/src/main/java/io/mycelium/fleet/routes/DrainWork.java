@@ -13,7 +13,7 @@ public record DrainWork(
     @Field("The number of earlier lines") int linesBefore,
     @Field("The last copies on the node, and the components that did not answer")
         List<String> notes,
-    @Field("The tasks that were not moved in time") List<String> tasks,
+    @Field("The tasks that did not move or end in time") List<String> tasks,
     @Field("Why the work has ended early; else empty") String reason)
     implements ApiRecord {
   /** How long tasks are asked to move without {@code until-empty}: placement lags by gossip. */

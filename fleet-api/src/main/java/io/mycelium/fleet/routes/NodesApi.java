@@ -79,11 +79,19 @@ public final class NodesApi {
               query(
                   "timeout",
                   long.class,
-                  "The seconds for each declared move and for moving data; 300 by default"),
+                  "The seconds for each declared move, for moving data and for until-empty; 300 by default"),
               query(
                   "until-empty",
                   boolean.class,
-                  "Whether to go on moving tasks for the timeout, instead of 10 s"),
+                  "Whether to wait until the node has no tasks, at most for the timeout. Without move, a last copy of data refuses the drain"),
+              query(
+                  "force",
+                  boolean.class,
+                  "Whether move and until-empty succeed although the node has the last copy of some data"),
+              query(
+                  "check",
+                  boolean.class,
+                  "Whether only to ask for last copies, also the unused components, and to change nothing"),
               Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> RESUME_NODE =

@@ -27,11 +27,21 @@ function dismiss() {
   redraw();
 }
 
+/** Sends a change. One that starts work on the node, as a drain does, is repeated until that ends. */
+async function finish(path, body) {
+  let work;
+  do {
+    work = (await request(path, { method: 'POST', body }))?.facts?.work;
+  } while (work?.state === 'running');
+  return work;
+}
+
 /** Sends a change, and says how it went. Returns whether it is done. */
 export async function act(path, done, body) {
   try {
-    await request(path, { method: 'POST', body });
-    tell('good', done);
+    const work = await finish(path, body);
+    const problems = work ? [...work.notes, work.reason].filter(Boolean).join('. ') : '';
+    tell(...(problems ? ['bad', `${done} But ${named(problems)}.`] : ['good', done]));
     return true;
   } catch (error) {
     const doubt = error.status === 0 ? '; the change may have been made' : '';

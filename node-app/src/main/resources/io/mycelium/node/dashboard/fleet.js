@@ -54,6 +54,8 @@ export function fleetView() {
 function nodeActions(node) {
   const name = nodeName(node.node);
   const order = (verb) => path`/v1/nodes/${node.node}/${verb}`;
+  // With an id, following the work does not undo what another operator orders meanwhile.
+  const work = (verb) => withQuery(order(verb), { id: Math.random() });
   return [
     whyLink('nodes', node.node),
     !node.worker && (node.kind === 'rhizomorph' ? action({
@@ -63,8 +65,8 @@ function nodeActions(node) {
       label: 'Demote', path: order('demote'), done: `The demotion of ${name} has begun.`,
       question: `Demote ${name}?`, effect: 'It becomes a rhizomorph when another node has taken over its role.',
     })),
-    node.drained ? action({ label: 'Resume', path: order('resume'), done: `${name} takes tasks again.` }) : action({
-      label: 'Drain', path: order('drain'), done: `${name} is drained.`,
+    node.drained ? action({ label: 'Resume', path: work('resume'), done: `${name} takes tasks again.` }) : action({
+      label: 'Drain', path: work('drain'), done: `${name} is drained.`,
       question: `Drain ${name}?`, effect: 'It takes no new tasks until it is resumed. Its running tasks go on.',
     }),
   ];

@@ -343,7 +343,9 @@ public final class FakeFleet
 
   @Override
   public Outcome drain(DrainOrder order, Principal who) {
-    return Outcome.done(order.node().value(), Map.of("drained", order.drained(), "by", who.name()));
+    return Outcome.done(
+        order.node().value(),
+        Map.of("drained", order.drained(), "by", who.name(), "work", Map.of("state", "done")));
   }
 
   @Override

@@ -81,18 +81,49 @@ final class DrainRun implements StepTasks.Observer {
   void run() {
     perform(
         () -> {
-          steps.cancelOpposite();
-          if (order.move()) {
-            empty();
-          } else {
-            notes =
-                tell(
-                    fleet.nodes().keepersOfData(),
-                    order.drained() ? "drain" : "resume",
-                    DataSteps.LIMIT);
+          if (order.guard() == DrainOrder.Guard.CHECK_ONLY) {
+            notes = check(fleet.nodes().possibleKeepersOfData());
+            return notes.isEmpty();
           }
-          return !order.move() || (notes.isEmpty() && left.isEmpty());
+          if (order.checksFirst()) {
+            requireNoLastCopy();
+          }
+          steps.cancelOpposite();
+          List<String> keepers = fleet.nodes().keepersOfData();
+          if (order.move()) {
+            moveAhead(keepers);
+          } else {
+            mark();
+            notes = tell(keepers, order.drained() ? "drain" : "resume", DataSteps.LIMIT);
+          }
+          if (!order.empties()) {
+            return true;
+          }
+          left = awaitEmpty(keepers);
+          return left.isEmpty() && (notes.isEmpty() || order.guard() == DrainOrder.Guard.FORCED);
         });
+  }
+
+  /** The last copies that these components have on the node, and the failures. */
+  List<String> check(List<String> keepers) {
+    return tell(keepers, "check", DataSteps.LIMIT);
+  }
+
+  private void requireNoLastCopy() {
+    List<String> problems = check(fleet.nodes().keepersOfData());
+    if (!problems.isEmpty()) {
+      throw new RefusedException(
+          "%s. Nothing was changed; --force (in the API, force=true) drains the node all the same"
+              .formatted(String.join(". ", problems)));
+    }
+  }
+
+  private void mark() {
+    if (!order.marksAtOnce()) {
+      requireWanted();
+      var _ = fleet.nodes().setDrained(order.node(), true, who).orThrow();
+      marked = true;
+    }
   }
 
   /** Runs one declared move. If that fails, the last line says why. */
@@ -115,13 +146,11 @@ final class DrainRun implements StepTasks.Observer {
     }
   }
 
-  private void empty() {
-    List<String> keepers = fleet.nodes().keepersOfData();
+  /** Moves all but the tasks that simply start again elsewhere. */
+  private void moveAhead(List<String> keepers) {
     // Declared moves come first, since a drain stops the residents that they may depend on.
     moveDeclared(open(keepers));
-    requireWanted();
-    var _ = fleet.nodes().setDrained(order.node(), true, who).orThrow();
-    marked = true;
+    mark();
     // The later step that moves the data reports any copies that are left.
     var _ = tell(keepers, "drain", DataSteps.LIMIT);
     moved.values().removeIf(succeeded -> !succeeded);
@@ -129,7 +158,6 @@ final class DrainRun implements StepTasks.Observer {
     // Pods may have mounted the volumes that move next.
     List<String> pods = evictPods();
     notes = Stream.concat(pods.stream(), tell(keepers, "move", order.timeout()).stream()).toList();
-    left = moveTasks(keepers);
   }
 
   /** Waits until the node's Kubernetes pods are gone; returns the problems that remain. */
@@ -149,7 +177,7 @@ final class DrainRun implements StepTasks.Observer {
   }
 
   /** Returns the tasks that are still on the node when the time is over. */
-  private List<String> moveTasks(List<String> keepers) {
+  private List<String> awaitEmpty(List<String> keepers) {
     Duration begun = fleet.clock().now();
     for (List<Resource> open = open(keepers); !open.isEmpty(); open = open(keepers)) {
       requireWanted();
@@ -161,16 +189,24 @@ final class DrainRun implements StepTasks.Observer {
       if (fleet.clock().now().compareTo(end) > 0) {
         return open.stream().map(Resource::name).toList();
       }
-      say("moving %d tasks".formatted(open.size()));
-      moveDeclared(open);
-      for (Resource task : open) {
-        if (!moved.containsKey(task.name())) {
-          var _ = fleet.nodes().restart(new TaskId(task.name()), order.node(), who);
-        }
+      if (order.move()) {
+        moveTasks(open);
+      } else {
+        say("waiting for %d tasks".formatted(open.size()));
       }
       fleet.clock().pause(StepTasks.POLL);
     }
     return List.of();
+  }
+
+  private void moveTasks(List<Resource> open) {
+    say("moving %d tasks".formatted(open.size()));
+    moveDeclared(open);
+    for (Resource task : open) {
+      if (!moved.containsKey(task.name())) {
+        var _ = fleet.nodes().restart(new TaskId(task.name()), order.node(), who);
+      }
+    }
   }
 
   /** Lists in the order in which a task passes the states, so that none is missed in between. */

@@ -1,7 +1,6 @@
 package io.mycelium.node.api.drain;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ListQuery;
@@ -11,17 +10,10 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.TaskSubmission;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The fleet as a drain needs it. Calls block, and may throw {@code UnavailableException}. */
 public record DrainedFleet(Nodes nodes, Tasks tasks, Clock clock) {
-  /** Whether a listed component declares {@code mycelium.drain}. */
-  public static boolean keepsData(Resource component) {
-    return component.facts().get("operations") instanceof Map<?, ?> all
-        && all.containsKey(ReleaseFacts.DRAIN);
-  }
-
   /** Reads and changes nodes. */
   public interface Nodes {
     /** Whether the node is drained; empty if there is no such node. */
@@ -32,6 +24,9 @@ public record DrainedFleet(Nodes nodes, Tasks tasks, Clock clock) {
 
     /** The components that declare {@code mycelium.drain}, and have an instance or a resident. */
     List<String> keepersOfData();
+
+    /** The same with the unused components, whose files outlast their instances. */
+    List<String> possibleKeepersOfData();
 
     /** The declared step that moves a task, if one applies to it now. */
     Optional<DeclaredMove> moveOf(Resource task, Duration timeout);

@@ -66,7 +66,7 @@ public final class NodeDrains {
   /** An order without an id always takes effect, also right after its opposite. */
   private boolean isOverruled(DrainOrder order, DrainRun earlier) {
     return order.id().isEmpty()
-        && (!order.move() || (!earlier.isRunning() && earlier.isDrained()))
+        && (order.marksAtOnce() || (!earlier.isRunning() && earlier.isDrained()))
         && isDrained(order.node()) != order.drained();
   }
 
@@ -75,22 +75,25 @@ public final class NodeDrains {
     boolean marked = isDrained(order.node()) == order.drained();
     requireRoom();
     requireRoomFor(key);
-    if (!order.move()) {
+    if (order.marksAtOnce()) {
       var _ = fleet.nodes().setDrained(order.node(), order.drained(), who).orThrow();
     }
     runs.forEach(
         (other, run) -> {
           if (other.order().node().equals(order.node()) && !other.equals(key)) {
             if (other.order().drained() != order.drained()) {
-              run.cancel();
+              // A check may refuse the order. If it passes, the other run sees the node's mark.
+              if (!order.checksFirst()) {
+                run.cancel();
+              }
             } else if (order.move()) {
               run.repeat();
             }
           }
         });
-    DrainRun fresh = new DrainRun(fleet, order, who, marked || !order.move());
+    DrainRun fresh = new DrainRun(fleet, order, who, marked || order.marksAtOnce());
     DrainRun run =
-        runs.merge(key, fresh, (old, _) -> order.move() && old.isRunning() ? old : fresh);
+        runs.merge(key, fresh, (old, _) -> !order.marksAtOnce() && old.isRunning() ? old : fresh);
     if (run.equals(fresh)) {
       Thread.ofVirtual().name("drain").start(fresh::run);
     }

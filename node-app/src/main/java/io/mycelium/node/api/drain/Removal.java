@@ -230,13 +230,7 @@ final class Removal {
     try {
       RemovalApi.objection(node.value(), ports.lastCopies().apply(node)).ifPresent(problems::add);
       if (problems.isEmpty()) {
-        // Files outlast the instances of their component, so unused components are asked too.
-        List<String> all =
-            ports.list().apply(ResourceKind.COMPONENTS).stream()
-                .filter(DrainedFleet::keepsData)
-                .map(Resource::name)
-                .toList();
-        problems.addAll(run.tell(all, "check", DataSteps.LIMIT));
+        problems.addAll(run.check(ports.fleet().nodes().possibleKeepersOfData()));
       }
     } catch (ApiException | UnavailableException e) {
       problems.add(

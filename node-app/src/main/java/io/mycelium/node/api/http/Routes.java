@@ -95,7 +95,15 @@ public final class Routes {
         request.query("id", ""),
         request.flag("move"),
         Duration.ofSeconds(request.number("timeout", DrainOrder.USUAL_TIMEOUT.toSeconds())),
-        request.flag("until-empty"));
+        request.flag("until-empty"),
+        guard(request));
+  }
+
+  private static DrainOrder.Guard guard(ApiRequest request) {
+    if (request.flag("check")) {
+      return DrainOrder.Guard.CHECK_ONLY;
+    }
+    return request.flag("force") ? DrainOrder.Guard.FORCED : DrainOrder.Guard.ENFORCED;
   }
 
   private static List<Route> others(FleetApi fleet) {

@@ -7,6 +7,7 @@ import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeReply;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -36,9 +37,11 @@ import io.mycelium.node.api.view.DeclaredTables;
 import io.mycelium.node.api.view.TaskTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Marks nodes as drained, and moves tasks off them. */
@@ -99,11 +102,23 @@ public record MoveOrders(
 
   @Override
   public List<String> keepersOfData() {
-    return queries.list(ResourceKind.COMPONENTS).stream()
-        .filter(DrainedFleet::keepsData)
+    return declarersOfDrain()
         .filter(each -> !each.text("instances").equals("0") || hasResident(each.name()))
         .map(Resource::name)
         .toList();
+  }
+
+  @Override
+  public List<String> possibleKeepersOfData() {
+    return declarersOfDrain().map(Resource::name).toList();
+  }
+
+  private Stream<Resource> declarersOfDrain() {
+    return queries.list(ResourceKind.COMPONENTS).stream()
+        .filter(
+            each ->
+                each.facts().get("operations") instanceof Map<?, ?> all
+                    && all.containsKey(ReleaseFacts.DRAIN));
   }
 
   private boolean hasResident(String component) {

@@ -33,12 +33,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class NodeDrainsTest {
   private static final NodeId NODE = new NodeId("a".repeat(64));
   private static final Principal WHO = new Principal("test", Role.OPERATOR);
   private static final DrainOrder MOVE =
       new DrainOrder(NODE, true, "1", true, Duration.ofSeconds(30), false);
+
+  private static final DrainOrder WAIT =
+      new DrainOrder(NODE, true, "1", false, Duration.ofSeconds(2), true);
 
   private final Fleet fleet = new Fleet();
   private final NodeDrains drains = fleet.anotherNode();
@@ -52,6 +57,47 @@ final class NodeDrainsTest {
     assertThat(fleet.done).containsExactly("drained true", "drain");
     assertThat(work.state()).isEqualTo("done");
     assertThat(work.notes()).singleElement().asString().endsWith("last copy of volume a");
+  }
+
+  @Test
+  void wait_withALastCopy_isRefused_andChangesNothing() {
+    fleet.last = "\"volume a\"";
+
+    DrainWork work = finish(drains, WAIT);
+
+    assertThat(work.state()).isEqualTo("failed");
+    assertThat(work.reason()).contains("last copy of volume a", "Nothing was changed", "--force");
+    assertThat(fleet.done).containsExactly("check");
+  }
+
+  @Test
+  void wait_movesNothing_andNamesTheTasksThatOutlastIt() {
+    fleet.run("row", "plain", "resident.store.1");
+
+    DrainWork work = finish(drains, WAIT);
+
+    assertThat(work.state()).isEqualTo("failed");
+    assertThat(work.tasks()).containsExactlyInAnyOrder("row", "plain");
+    assertThat(fleet.done).containsExactly("check", "drained true", "drain");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, FORCED,     done,   'drained true,drain'",
+    "true,  FORCED,     done,   'drained true,drain,move'",
+    "true,  ENFORCED,   failed, 'drained true,drain,move'",
+    "true,  CHECK_ONLY, failed, check"
+  })
+  void lastCopy_thatStays_isNamed_andFailsTheWorkUnlessForced(
+      boolean move, DrainOrder.Guard guard, String state, String steps) {
+    fleet.last = "\"volume a\"";
+
+    DrainWork work =
+        finish(drains, new DrainOrder(NODE, true, "", move, Duration.ofSeconds(30), true, guard));
+
+    assertThat(work.state()).isEqualTo(state);
+    assertThat(work.notes()).singleElement().asString().endsWith("last copy of volume a");
+    assertThat(String.join(",", fleet.done)).isEqualTo(steps);
   }
 
   @Test
@@ -232,6 +278,11 @@ final class NodeDrainsTest {
     @Override
     public List<String> keepersOfData() {
       return List.of("store");
+    }
+
+    @Override
+    public List<String> possibleKeepersOfData() {
+      return keepersOfData();
     }
 
     @Override
