@@ -69,7 +69,7 @@ public sealed interface ControlLine {
     LIST,
     /** Tells the tasks of supervised programs, and names those that do not confirm. */
     ANNOUNCE,
-    /** Records that the stop is on purpose. The warden kills the JVM next. */
+    /** Records that the stop is on purpose, and stops the Java components. The kill follows. */
     RECORD
   }
 

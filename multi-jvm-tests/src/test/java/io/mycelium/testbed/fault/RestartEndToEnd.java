@@ -11,6 +11,7 @@ import io.mycelium.testbed.Wardens;
 import io.mycelium.testbed.support.TextFiles;
 import io.mycelium.testbed.support.WorkerFleet;
 import io.mycelium.testbed.support.WorkerFleet.Worker;
+import io.mycelium.testbed.support.WrittenComponent;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +40,28 @@ final class RestartEndToEnd {
       ln -s "$2"/node-app/target/mycelium/lib/*.jar other/lib
       rm other/lib/pekko-cluster_* other/lib/pekko-remote* other/lib/h2* other/lib/jetty*
       echo the-full-archive >other/libexec/full-archive
+      """;
+
+  /** A Java component whose {@code stop} needs the fleet's store. */
+  private static final String SAVER =
+      """
+      package demo;
+      import io.mycelium.api.*;
+      import java.nio.file.*;
+      public final class Main implements Component {
+        private ComponentContext context;
+        public void start(ComponentContext c) { context = c; }
+        public byte[] run(TaskContext t) throws Exception {
+          Files.writeString(context.data().path().resolve("attempt-" + t.attempt()), "");
+          Thread.currentThread().join();
+          return new byte[0];
+        }
+        public void stop() throws Exception {
+          context.keyValue().get("key");
+          Files.writeString(context.data().path().resolve("stops"), "x",
+              StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+      }
       """;
 
   private final WorkerFleet fleet = new WorkerFleet();
@@ -72,6 +95,16 @@ final class RestartEndToEnd {
   }
 
   private Process startAsUnit() throws IOException {
+    TestPrograms.done(
+        TestPrograms.builder(
+            List.of(
+                "sh",
+                "-c",
+                FILES,
+                "sh",
+                fleet.work().toString(),
+                Internals.home().toString(),
+                System.getProperty("java.home"))));
     Path log = fleet.work().resolve("unit.log");
     ProcessBuilder unit = Internals.builder(verbs, Map.of("MYCELIUM_SUPERVISE", "true"), "up");
     unit.command().addAll(List.of("--advertise", fleet.address()));
@@ -116,18 +149,51 @@ final class RestartEndToEnd {
     assertThat(attempts(member, "near")).containsExactly("1");
   }
 
+  /** Runs the Java component on a machine, and restarts that. */
+  private void restartUnderJava(Path machine, Verbs its, String kept) {
+    String node = Wardens.firstNode(machine).name();
+    Path data = state(machine).resolveSibling("saver");
+    String task = "saver-" + node;
+    verbs.done(
+        "task submit --component saver --operation main --id %s --on %s"
+            .formatted(task, node)
+            .split(" "));
+    Waiting.awaitTrue(task, Waiting.LIMIT, () -> Files.exists(data.resolve("attempt-1")));
+
+    assertThat(its.done("restart")).contains("go on: " + kept, "start again: " + task);
+
+    assertThat(data.resolve("stops")).hasContent("x");
+    Waiting.awaitTrue(task, Waiting.LIMIT, () -> Files.exists(data.resolve("attempt-2")));
+    assertThat(verbs.done("audit", "why", "task", task)).contains("on purpose");
+  }
+
+  @Test
+  void restart_stopsJavaComponents_withAndWithoutProgramsToKeep() throws Exception {
+    Process main = startAsUnit();
+    try {
+      verbs.done("publish", fleet.work().resolve("count").toString());
+      fleet.publish(
+          "saver",
+          new WrittenComponent("saver", "1.0.0", SAVER, "", "", "")
+              .prepare(Internals.home(), fleet.work()));
+      submit(member, "near", "priority=0");
+
+      restartUnderJava(member, verbs, "1");
+      assertThat(attempts(member, "near")).containsExactly("1");
+      Worker worker = fleet.join("worker");
+      restartUnderJava(worker.directory(), worker.verbs(), "0");
+
+      Path stops = state(member).resolveSibling("saver/stops");
+      main.destroy();
+      assertThat(main.waitFor(Waiting.LIMIT)).isTrue();
+      assertThat(stops).hasContent("xx");
+    } finally {
+      main.destroyForcibly();
+    }
+  }
+
   @Test
   void restart_keepsPrograms_appliesSettings_andChangesTheInstallation() throws Exception {
-    TestPrograms.done(
-        TestPrograms.builder(
-            List.of(
-                "sh",
-                "-c",
-                FILES,
-                "sh",
-                fleet.work().toString(),
-                Internals.home().toString(),
-                System.getProperty("java.home"))));
     Process main = startAsUnit();
     try {
       Worker worker = fleet.join("worker");

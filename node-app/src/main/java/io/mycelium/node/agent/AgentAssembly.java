@@ -6,6 +6,7 @@ import io.mycelium.actors.agent.file.FileNodes;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.resource.ResourceMonitor;
 import io.mycelium.actors.agent.resource.SystemResources;
+import io.mycelium.actors.agent.slot.RuntimeSlots;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.instance.ComponentCommand;
@@ -185,7 +186,8 @@ public final class AgentAssembly {
   /** Starts the agent and the timers of its parts. */
   public Started start(Ports ports, Upkeep upkeep) {
     HeldBundles held = bundles.held(ports.access(), upkeep.catchUpLimit(), latencies);
-    Slots slots = slots(ports, upkeep.policyEvery());
+    RuntimeSlots loader = runtime.slots(bundles.disk(), facilities(ports)::of);
+    Slots slots = slots(loader, ports, upkeep.policyEvery());
     ActorRef<NodeAgent.Command> agent =
         context
             .agent()
@@ -216,7 +218,8 @@ public final class AgentAssembly {
                                         .instances()
                                         .tell(component, new ComponentCommand.Stocked())),
                             System::nanoTime)));
-    restart = new PlannedRestart(context, logs, ports.offers());
+    restart = new PlannedRestart(context, logs, ports.offers(), loader.started());
+    OrderlyStop.stopComponents(context, loader.started());
     bundles.start(held);
     runtime.start();
     LateLogs late = new LateLogs(ports.attempts(), ports.tasks());
@@ -230,18 +233,20 @@ public final class AgentAssembly {
     return new Started(agent, held);
   }
 
-  private Slots slots(Ports ports, Duration policyEvery) {
-    SlotFacilities facilities =
-        new SlotFacilities(
-            context,
-            componentMetrics,
-            bundles.opinions(),
-            runtime.programs(),
-            ports.streams(),
-            ports.facilities());
+  private SlotFacilities facilities(Ports ports) {
+    return new SlotFacilities(
+        context,
+        componentMetrics,
+        bundles.opinions(),
+        runtime.programs(),
+        ports.streams(),
+        ports.facilities());
+  }
+
+  private Slots slots(Slots loader, Ports ports, Duration policyEvery) {
     Slots loading =
         new AttemptSlots(
-            runtime.slots(bundles.disk(), facilities::of),
+            loader,
             ports.attempts(),
             logs,
             wanted -> context.manifest(wanted).filter(is -> is.manifest().runsSteps()).isPresent(),

@@ -1,6 +1,7 @@
 package io.mycelium.node.agent;
 
 import io.mycelium.actors.agent.NodeAgent;
+import io.mycelium.actors.agent.slot.StartedComponents;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeReply;
@@ -33,6 +34,18 @@ public final class OrderlyStop {
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "record the orderly stop",
         () -> isOrderly(shutdown) ? record(context, incarnation, agent) : leavePrograms(context));
+  }
+
+  /** Adds the step that stops the components, while they can still reach the fleet. */
+  static void stopComponents(NodeContext context, StartedComponents components) {
+    context.onShutdown(
+        CoordinatedShutdown.PhaseServiceStop(),
+        "stop the components",
+        () -> {
+          if (isOrderly(CoordinatedShutdown.get(context.system()))) {
+            components.stop();
+          }
+        });
   }
 
   /** The further steps of a shutdown would end the programs that the next JVM can adopt. */

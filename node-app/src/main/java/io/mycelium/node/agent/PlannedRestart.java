@@ -1,5 +1,6 @@
 package io.mycelium.node.agent;
 
+import io.mycelium.actors.agent.slot.StartedComponents;
 import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.worker.WorkerBoard;
@@ -30,18 +31,21 @@ final class PlannedRestart {
   private static final Duration OFFER_LIMIT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** A node that has recorded its stop must not run on, also if its warden dies. */
+  /** A node that has begun to stop must not run on, also if its warden dies. */
   private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
 
   private final NodeContext context;
   private final LogFolder logs;
   private final KeptAttempts.Tasks tasks;
+  private final StartedComponents components;
   private volatile boolean isAnnounced;
 
-  PlannedRestart(NodeContext context, LogFolder logs, KeptAttempts.Tasks tasks) {
+  PlannedRestart(
+      NodeContext context, LogFolder logs, KeptAttempts.Tasks tasks, StartedComponents components) {
     this.context = context;
     this.logs = logs;
     this.tasks = tasks;
+    this.components = components;
   }
 
   /** Takes a step. Blocks. */
@@ -51,7 +55,7 @@ final class PlannedRestart {
           case LIST -> unsupervised();
           case ANNOUNCE -> announce();
           case RECORD -> {
-            recordStop();
+            stop();
             yield Stream.empty();
           }
         };
@@ -109,11 +113,17 @@ final class PlannedRestart {
         .completeOnTimeout(false, OFFER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  private void stop() {
+    CompletableFuture.delayedExecutor(KILL_LIMIT.toSeconds(), TimeUnit.SECONDS)
+        .execute(() -> LeaseKeeper.halt("its warden has not completed the restart"));
+    recordStop();
+    components.silence();
+    components.stop();
+  }
+
   /** A task that has missed the announcement would take a recorded stop as its program's end. */
   private void recordStop() {
     if (isAnnounced) {
-      CompletableFuture.delayedExecutor(KILL_LIMIT.toSeconds(), TimeUnit.SECONDS)
-          .execute(() -> LeaseKeeper.halt("its warden has not completed the restart"));
       var _ =
           OrderlyStop.record(context, context.agent().incarnation())
               .exceptionally(_ -> Done.getInstance())

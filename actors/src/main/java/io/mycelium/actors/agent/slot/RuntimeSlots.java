@@ -91,6 +91,7 @@ public final class RuntimeSlots implements Slots {
   private final Folders folders;
   private final ImageTrees images;
   private final MissingModules missingModules = new MissingModules();
+  private final StartedComponents started = new StartedComponents();
 
   /** The settings of each component that was loaded, which include a task's dependencies. */
   private final Map<ComponentId, Configuration> configurations = new ConcurrentHashMap<>();
@@ -159,6 +160,9 @@ public final class RuntimeSlots implements Slots {
           .ifPresent(values -> configurations.put(wanted.component(), values));
       LoadedSlot loaded = tiers.tier(choice).load(request);
       isInUse = true;
+      if (!isProgram) {
+        started.add(loaded);
+      }
       return new Working(
           loaded,
           unpacked,
@@ -169,7 +173,8 @@ public final class RuntimeSlots implements Slots {
           manifest.manifest().program().map(Program::fixedPort).orElse(0),
           isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text),
           secrets,
-          new BaselineSettings(wanted.component(), configurations, isProgram));
+          new BaselineSettings(wanted.component(), configurations, isProgram),
+          started);
     } catch (LoadException e) {
       isInUse = e.left().isPresent();
       throw SlotException.refused(
@@ -191,7 +196,8 @@ public final class RuntimeSlots implements Slots {
                               0,
                               text -> text,
                               secrets,
-                              new BaselineSettings(wanted.component(), Map.of(), false)),
+                              new BaselineSettings(wanted.component(), Map.of(), false),
+                              started),
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
@@ -209,6 +215,11 @@ public final class RuntimeSlots implements Slots {
   /** The bundles that need a JDK module which this node lacks, as missing capabilities. */
   public List<Capability> capabilities() {
     return missingModules.capabilities();
+  }
+
+  /** The components that are loaded. */
+  public StartedComponents started() {
+    return started;
   }
 
   /** What the tier loads: jars, a module, the folder of a program, or the tree of an image. */
@@ -344,7 +355,8 @@ public final class RuntimeSlots implements Slots {
       int fixedPort,
       UnaryOperator<String> explained,
       ReadSecrets secrets,
-      BaselineSettings settings)
+      BaselineSettings settings,
+      StartedComponents started)
       implements Loaded {
     @Override
     public long ownBytes() {
@@ -357,6 +369,7 @@ public final class RuntimeSlots implements Slots {
           .died()
           .thenApply(
               reason -> {
+                started.remove(component);
                 unpacked.delete();
                 return secrets.masked(reason);
               });
@@ -405,8 +418,10 @@ public final class RuntimeSlots implements Slots {
                 .thenAccept(outcome -> end(checked(outcome, conflicts), running, listener));
         return new RuntimeAttempt(running);
       } catch (RejectedExecutionException | IllegalArgumentException e) {
-        listener.failing(FailureCode.of(e));
-        listener.failed(String.valueOf(e.getMessage()));
+        if (!started.isSilenced(component)) {
+          listener.failing(FailureCode.of(e));
+          listener.failed(String.valueOf(e.getMessage()));
+        }
         return () -> {};
       }
     }
@@ -418,6 +433,9 @@ public final class RuntimeSlots implements Slots {
     }
 
     private void end(TaskOutcome outcome, RunningTask attempt, SlotTasks.Listener listener) {
+      if (started.isSilenced(component)) {
+        return;
+      }
       switch (outcome) {
         case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
         case TaskOutcome.Failed(String reason) -> {
@@ -464,6 +482,7 @@ public final class RuntimeSlots implements Slots {
     public CompletionStage<Proof> unload(Duration deadline) {
       return component
           .unload(deadline)
+          .whenComplete((_, _) -> started.remove(component))
           .thenApply(
               outcome ->
                   switch (outcome) {
