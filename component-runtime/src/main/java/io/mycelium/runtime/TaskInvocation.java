@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param job the job within that submitter's turn; empty for none
  * @param milliCpus the thousandths of processors that it has reserved
  * @param settings the only ones that its program sees; null to follow the component's
+ * @param resident the name of the resident that owns its task; empty for none
  */
 public record TaskInvocation(
     TaskId task,
@@ -38,7 +39,8 @@ public record TaskInvocation(
     String submitter,
     String job,
     int milliCpus,
-    @Nullable Map<String, String> settings) {
+    @Nullable Map<String, String> settings,
+    String resident) {
   /** Receives a task's updates, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** The task's progress; throttled. */
@@ -112,7 +114,7 @@ public record TaskInvocation(
       boolean standing) {
     this(
         task, attempt, operation, input, listener, folders, priority, port, isCheck, standing, "",
-        "", 0, null);
+        "", 0, null, "");
   }
 
   /** An attempt without a port. */
@@ -153,7 +155,7 @@ public record TaskInvocation(
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
-        submitter, job, milliCpus, settings);
+        submitter, job, milliCpus, settings, resident);
   }
 
   /** A copy for the next item of its batch. */
@@ -172,6 +174,7 @@ public record TaskInvocation(
         submitter,
         job,
         milliCpus,
-        settings);
+        settings,
+        resident);
   }
 }

@@ -217,6 +217,7 @@ public final class VersionGate {
             form,
             manifest.needsSandbox() ? Feature.SANDBOXED_PROGRAMS : Feature.BASICS,
             manifest.hasOperationSpecs() ? Feature.OPERATION_SPECS : Feature.BASICS,
+            manifest.volumes().isEmpty() ? Feature.BASICS : Feature.IMAGE_VOLUMES,
             manifest.runsSteps() ? Feature.STEPS : Feature.BASICS,
             featureOf(manifest.api())),
         OLDEST_FIRST);

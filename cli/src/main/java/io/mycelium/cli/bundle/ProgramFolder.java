@@ -80,6 +80,7 @@ public record ProgramFolder(
           CondaEnvironment.ACTIVATE_FIELD,
           "user",
           SandboxFields.SKIP_ENV_FIELD,
+          SandboxFields.SCRATCH_VOLUMES_FIELD,
           "folders",
           "devices",
           ShellErrors.FIELD,

@@ -9,6 +9,7 @@ import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class SandboxFields {
   /** The field with the variables of the image that no program can get. */
   static final String SKIP_ENV_FIELD = "skip-env";
+
+  /** The field with the volumes of the image that need not outlast an attempt. */
+  static final String SCRATCH_VOLUMES_FIELD = "scratch-volumes";
 
   private static final String USUAL_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -226,7 +230,36 @@ final class SandboxFields {
         workdirs,
         names("folders"),
         names("devices"),
-        null);
+        null,
+        keptVolumes());
+  }
+
+  /** {@code /tmp} is always scratch space. */
+  private List<String> keptVolumes() {
+    YamlField scratch = needingImage(fields.get(SCRATCH_VOLUMES_FIELD));
+    YamlField field = fields.get("image");
+    if (image == null || field == null) {
+      return List.of();
+    }
+    List<String> kept = new ArrayList<>(image.volumes());
+    if (scratch != null) {
+      for (String path : scratch.list("[/cache]")) {
+        if (!image.volumes().contains(path)) {
+          throw scratch.refusal(
+              "'%.200s' is none of the image's volumes %.500s: correct or remove it"
+                  .formatted(path, image.volumes()));
+        }
+        kept.remove(path);
+      }
+    }
+    kept.remove("/tmp");
+    try {
+      return SandboxSpec.checkVolumes(kept);
+    } catch (VerificationException e) {
+      throw field.refusal(
+          "%s: correct the image's VOLUME, or list it in '%s'"
+              .formatted(e.getMessage(), SCRATCH_VOLUMES_FIELD));
+    }
   }
 
   private @Nullable YamlField needingImage(@Nullable YamlField field) {

@@ -203,6 +203,17 @@ public final class ContainerImage implements ImageSource {
     return config.at("/config/User").asText("");
   }
 
+  /** The paths of {@code VOLUME}, sorted. */
+  public List<String> volumes() {
+    return config
+        .at("/config/Volumes")
+        .propertyStream()
+        .map(volume -> "/" + TarReader.clean(volume.getKey()))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   private Stream<String> texts(String field) {
     return config.path("config").path(field).valueStream().map(JsonNode::asText);
   }

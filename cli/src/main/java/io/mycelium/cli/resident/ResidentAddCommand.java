@@ -1,6 +1,9 @@
 package io.mycelium.cli.resident;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
+import io.mycelium.fleet.routes.ResidentStatusFacts;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +49,12 @@ final class ResidentAddCommand extends FleetCommand {
       rule.option("offline", offline);
     }
     ResidentBody body = rule.body(on, replace, batch);
-    int code = show(TasksApi.ADD_RESIDENT.at().body(body));
+    JsonNode added = ask(TasksApi.ADD_RESIDENT.at().body(body));
+    int code = show(added);
+    if (Answers.facts(added, ResidentStatusFacts.Volumes.class).volumes() != null) {
+      note(
+          "note: each node keeps its own volumes for this resident, up to the component's data quota (1 GiB unless mycelium.storage raises it); no other node and no backup has a copy");
+    }
     if (offline != null) {
       note("note: an offline worker keeps no output files; write results to $MYCELIUM_STATE");
     }

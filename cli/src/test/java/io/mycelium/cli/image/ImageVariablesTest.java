@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.ManifestCodec;
+import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +26,7 @@ final class ImageVariablesTest {
 
   @Test
   void variable_thatNoProgramMayHave_isRefused_untilItIsSkipped() throws IOException {
-    writeImage(List.of("A=1", "a.b=secret", "MYCELIUM_X=1"));
+    writeImage(Map.of("Env", List.of("A=1", "a.b=secret", "MYCELIUM_X=1")));
 
     assertThatThrownBy(() -> read(""))
         .hasMessageContainingAll("line 2", "'skip-env: [MYCELIUM_X, a.b]'")
@@ -35,6 +38,27 @@ final class ImageVariablesTest {
         .hasMessageContainingAll("line 4", "'A'", "'env'");
   }
 
+  @Test
+  void volumes_areInTheManifest_unlessTheyAreScratchSpace() throws IOException {
+    Object none = Map.of();
+    writeImage(
+        Map.of("Volumes", Map.of("data/", none, "/cache", none, "/tmp", none, "/a/..", none)));
+
+    assertThatThrownBy(() -> read(""))
+        .hasMessageContainingAll("line 2", "'/a/..'", "scratch-volumes");
+    assertThatThrownBy(() -> read("scratch-volumes: [/cach]"))
+        .hasMessageContainingAll("line 4", "'/cach'", "/cache");
+    try (ProgramFolder read = read("scratch-volumes: [/cache, /a/..]")) {
+      Manifest manifest =
+          new Manifest(
+              read.bundle().declaration(),
+              KeyId.of(Digest.of(new byte[0])),
+              read.bundle().layout());
+      assertThat(ManifestCodec.decode(ManifestCodec.encode(manifest)).volumes())
+          .containsExactly("/data");
+    }
+  }
+
   private ProgramFolder read(String field) throws IOException {
     Files.writeString(
         temp.resolve("component.yaml"),
@@ -43,7 +67,7 @@ final class ImageVariablesTest {
         temp, "linux-aarch64", new ProgramFolder.ImageAccess(new RegistryOptions(), _ -> {}));
   }
 
-  private void writeImage(List<String> variables) throws IOException {
+  private void writeImage(Map<String, Object> defaults) throws IOException {
     Map<String, Object> config =
         Map.of(
             "os",
@@ -53,7 +77,7 @@ final class ImageVariablesTest {
             "rootfs",
             Map.of("diff_ids", List.of("unread")),
             "config",
-            Map.of("Env", variables));
+            defaults);
     Object manifest = blob(Map.of("config", blob(config), "layers", List.of(blob("unread"))));
     Files.writeString(
         temp.resolve("image/index.json"), Json.write(Map.of("manifests", List.of(manifest))));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -20,6 +21,7 @@ public final class QuotaWatch {
 
   private final SlotDirectory directory;
   private final LongSupplier nanos;
+  private final @Nullable QuotaWatch other;
   private volatile @Nullable Within last;
 
   /** The directory was within its quota then. */
@@ -27,12 +29,26 @@ public final class QuotaWatch {
 
   /** Watches a directory by a monotonic clock. */
   public QuotaWatch(SlotDirectory directory, LongSupplier nanos) {
+    this(directory, nanos, null);
+  }
+
+  private QuotaWatch(SlotDirectory directory, LongSupplier nanos, @Nullable QuotaWatch other) {
     this.directory = directory;
     this.nanos = nanos;
+    this.other = other;
+  }
+
+  /** Also watches a further directory, which has a quota of the same size to itself. */
+  public QuotaWatch and(Path further) {
+    return new QuotaWatch(new SlotDirectory(further, directory.quotaBytes()), nanos, this);
   }
 
   /** The quota that is used up, as text, or null. */
   public @Nullable String overQuota() {
+    String ofOther = other == null ? null : other.overQuota();
+    if (ofOther != null) {
+      return ofOther;
+    }
     long now = nanos.getAsLong();
     FileTime changed = changed();
     Within before = last;

@@ -8,6 +8,8 @@ import io.mycelium.distribution.bundle.Image;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -26,6 +28,7 @@ record ImageTree(Path path, boolean conda, Overlay overlay, boolean hasShell) {
   private static final List<String> MOUNT_POINTS =
       List.of("proc", "dev", "sys", "tmp", "mycelium", "etc");
   private static final int MAX_ACCOUNTS_BYTES = 1 << 20;
+  private static final int MAX_LINKS = 40;
 
   /** The one user of a sandbox. */
   record User(String uid, String gid, String home) {}
@@ -98,6 +101,29 @@ record ImageTree(Path path, boolean conda, Overlay overlay, boolean hasShell) {
   boolean hasFolder(Path inside) {
     return IntStream.rangeClosed(1, inside.getNameCount())
         .allMatch(end -> Files.isDirectory(path.resolve(inside.subpath(0, end)), NOFOLLOW_LINKS));
+  }
+
+  /** A path of the image as its program would resolve it. It still has a link if they loop. */
+  Path withoutLinks(Path inside) throws IOException {
+    Deque<Path> names = new ArrayDeque<>();
+    inside.forEach(names::add);
+    Path at = Path.of("/");
+    for (int links = 0; !names.isEmpty(); ) {
+      Path next = at.resolve(names.remove()).normalize();
+      Path file = Path.of(path + next.toString());
+      if (!Files.isSymbolicLink(file)) {
+        at = next;
+      } else if (++links > MAX_LINKS) {
+        return next;
+      } else {
+        Path target = Files.readSymbolicLink(file);
+        for (int i = target.getNameCount() - 1; i >= 0; i--) {
+          names.addFirst(target.getName(i));
+        }
+        at = target.isAbsolute() ? Path.of("/") : at;
+      }
+    }
+    return at;
   }
 
   /** Looks up {@code USER[:GROUP]}; a number needs no entry. */

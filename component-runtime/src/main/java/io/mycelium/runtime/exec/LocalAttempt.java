@@ -44,7 +44,8 @@ public record LocalAttempt(TaskId task, long attempt, Path kept, Path fresh) {
             "",
             "",
             milliCpus,
-            null),
+            null,
+            ""),
         node,
         folders(),
         memoryBytes);

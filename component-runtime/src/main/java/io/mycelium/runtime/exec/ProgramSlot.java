@@ -37,7 +37,7 @@ final class ProgramSlot implements LoadedSlot {
    * @param memoryBytes the limit of each attempt
    * @param spec that of one attempt
    * @param sandbox null if attempts run without one
-   * @param state watches the quota of the component's state folder
+   * @param state watches the quota of the component's state folder, and of a resident's volumes
    * @param images those of one attempt
    * @param claim the exclusive devices of one attempt
    */
@@ -87,7 +87,7 @@ final class ProgramSlot implements LoadedSlot {
           attempt.isCheck() ? OperationSpec.NONE : own,
           sandbox,
           names,
-          state,
+          ImageVolumes.folder(this, attempt).map(state::and).orElse(state),
           queue,
           threads,
           its,

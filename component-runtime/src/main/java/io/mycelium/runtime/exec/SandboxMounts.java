@@ -60,6 +60,7 @@ record SandboxMounts(
       return new SandboxMounts(
           null, new Overlay.Mount(List.of(), List.of()), last, workdir, offers);
     }
+    last.addAll(new ImageVolumes(slot, root, offers, workdir).mounts(attempt));
     ImageTree.User user = root.user(spec.user());
     Overlay.Mount mount = root.overlay().over(root.path(), folders.overlay(), "/");
     List<String> words =

@@ -67,6 +67,7 @@ final class ProgramFixture implements AutoCloseable {
   final Map<String, String> env = new HashMap<>();
   String task = "t";
   boolean standing;
+  String resident = "";
   boolean isCheck;
   boolean network;
   SandboxSpec sandbox = SandboxSpec.NONE;
@@ -384,7 +385,8 @@ final class ProgramFixture implements AutoCloseable {
                 "",
                 "",
                 milliCpus,
-                null)),
+                null,
+                resident)),
         folders,
         log,
         progress,

@@ -105,6 +105,64 @@ final class SandboxMountsTest {
     assertThat(attempt.folders().outputFiles()).containsOnlyKeys("x");
   }
 
+  private String runWithVolumes(String resident, String script, String... volumes)
+      throws IOException {
+    node.resident = resident;
+    node.sandbox = new SandboxSpec("", Map.of(), List.of(), List.of(), null, List.of(volumes));
+    return node.run(script).text();
+  }
+
+  @Test
+  void volume_isFilledFromTheImageOnce_andKeptForEachResident_butNotForATask() throws IOException {
+    Files.writeString(Files.createDirectories(tree.resolve("data/db")).resolve("table"), "seed\n");
+    Files.createSymbolicLink(tree.resolve("data/link"), Path.of("db/table"));
+    open(PATH);
+    var _ = node.image(tree);
+    String script = "echo row >>/data/link; grep -c . /data/db/table";
+
+    assertThat(runWithVolumes("a", script, "/data", "/data/db")).isEqualTo("2\n");
+    assertThat(runWithVolumes("a", script, "/data", "/data/db")).isEqualTo("3\n");
+    assertThat(runWithVolumes("b", script, "/data", "/data/db")).isEqualTo("2\n");
+    assertThat(runWithVolumes("", script, "/data", "/data/db")).isEqualTo("2\n");
+    assertThat(runWithVolumes("", script, "/data", "/data/db")).isEqualTo("2\n");
+
+    assertThat(folder.resolve("fleet/data@a/data/db/table")).hasContent("seed\nrow\nrow");
+    assertThat(folder.resolve("fleet/data")).isEmptyDirectory();
+  }
+
+  @Test
+  void volume_thatIsMissingOrBehindALink_isKeptWhereTheProgramFindsIt() throws IOException {
+    Files.createSymbolicLink(tree.resolve("absolute"), Path.of("/etc/../srv"));
+    Files.createDirectory(tree.resolve("srv"));
+    open(PATH);
+    var _ = node.image(tree);
+
+    assertThat(
+            runWithVolumes(
+                "a", "echo 1 >/srv/db/x; echo 2 >/tmp/log/x", "/absolute/db", "/tmp/log"))
+        .isEmpty();
+
+    assertThat(folder.resolve("fleet/data@a/absolute%2Fdb/x")).hasContent("1");
+    assertThat(folder.resolve("fleet/data@a/tmp%2Flog/x")).hasContent("2");
+  }
+
+  @Test
+  void volume_thatCannotBeKept_failsTheAttempt_withTheRemedy() throws IOException {
+    Files.createSymbolicLink(tree.resolve("loop"), Path.of("loop"));
+    open(PATH);
+    var _ = node.image(tree);
+
+    for (String volume : List.of("/loop", "/bin/busybox", "/etc", "/mycelium/state")) {
+      assertThat(runWithVolumes("a", ":", volume))
+          .contains(volume + " can't be kept", "scratch-volumes");
+    }
+    assertThat(runWithVolumes("a", "busybox head -c 5000000 /dev/zero >/data/x; sleep 20", "/data"))
+        .contains("data@a holds", "mycelium.storage.components");
+    node.standing = true;
+    assertThat(runWithVolumes("", ":", "/data"))
+        .contains("a service", "'scratch-volumes: [/data]'");
+  }
+
   @Test
   void overlay_withoutUnshare_isThatOfBubblewrap() throws IOException {
     open(onlyBubblewrap(""));

@@ -72,6 +72,11 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
         .isPresent();
   }
 
+  /** The volumes of its image that a resident keeps. */
+  public List<String> volumes() {
+    return program().map(program -> program.sandbox().volumes()).orElse(List.of());
+  }
+
   /** Whether an operation has its own sources, memory, scratch folder or outputs. */
   public boolean hasOperationSpecs() {
     return program().stream()

@@ -65,7 +65,9 @@ final class ProgramCodec {
   }
 
   private static void writeSandbox(CborWriter out, SandboxSpec spec) {
-    writeMap(out.array(SANDBOX_PARTS).text(spec.user()), spec.workdirs(), out::text);
+    boolean hasVolumes = !spec.volumes().isEmpty();
+    out.array(hasVolumes ? SANDBOX_PARTS + 1 : SANDBOX_PARTS);
+    writeMap(out.text(spec.user()), spec.workdirs(), out::text);
     writeList(out, spec.folders());
     writeList(out, spec.devices());
     Image image = spec.image();
@@ -73,17 +75,25 @@ final class ProgramCodec {
     if (image != null) {
       out.text(image.source()).bytes(image.digest().bytes()).integer(image.conda() ? 1 : 0);
     }
+    if (hasVolumes) {
+      writeList(out, spec.volumes());
+    }
   }
 
   private static SandboxSpec readSandbox(CborReader in) {
-    ManifestCodec.exactly(in.array(SANDBOX_PARTS), SANDBOX_PARTS, "parts of a sandbox");
+    int parts = in.array(SANDBOX_PARTS + 1);
+    ManifestCodec.exactly(Math.min(parts, SANDBOX_PARTS), SANDBOX_PARTS, "parts of a sandbox");
     SandboxSpec spec =
         new SandboxSpec(
             in.text(MAX_TEXT_BYTES),
             readMap(in, () -> in.text(MAX_TEXT_BYTES)),
             readList(in),
             readList(in),
-            readImage(in));
+            readImage(in),
+            parts == SANDBOX_PARTS ? List.of() : readList(in));
+    if (parts > SANDBOX_PARTS && spec.volumes().isEmpty()) {
+      throw Extras.malformed("an empty list of volumes is written by leaving it out");
+    }
     if (spec.equals(SandboxSpec.NONE)) {
       throw Extras.malformed("an empty sandbox is written by leaving it out");
     }

@@ -1,7 +1,9 @@
 package io.mycelium.fleet.routes;
 
 import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Field;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The facts of a resident. */
 public sealed interface ResidentStatusFacts extends ApiRecord {
@@ -20,6 +22,10 @@ public sealed interface ResidentStatusFacts extends ApiRecord {
       List<String> requires,
       List<String> nodes,
       List<ResidentTask> tasks)
+      implements ResidentStatusFacts {}
+
+  /** The volumes of its image, in the answer to an addition; left out if there are none. */
+  record Volumes(@Field("Each node keeps them for the resident") @Nullable List<String> volumes)
       implements ResidentStatusFacts {}
 
   /** A resident whose entity did not answer. */

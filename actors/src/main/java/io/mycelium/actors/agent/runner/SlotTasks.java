@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
@@ -110,6 +111,13 @@ public interface SlotTasks {
     /** Whether it resumes a {@linkplain SlotTasks#found found} attempt, and must start nothing. */
     public boolean resumes() {
       return adoption != null && adoption.terms().resume() != null;
+    }
+
+    /** The name of the resident that owns its task; empty for none. */
+    public String resident() {
+      return standing && TaskOrigin.claimedBy(holder.task()) instanceof TaskOrigin.Resident own
+          ? own.resident()
+          : "";
     }
 
     static Call of(RunnerCommand.Start start) {

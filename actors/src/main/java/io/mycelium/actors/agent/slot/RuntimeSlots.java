@@ -406,7 +406,8 @@ public final class RuntimeSlots implements Slots {
                 call.lane().submitter(),
                 call.lane().job(),
                 call.milliCpus(),
-                settings.values(call.settings()));
+                settings.values(call.settings()),
+                call.resident());
         HealthCheck check = checks.get(call.operation());
         RunningTask running =
             check == null

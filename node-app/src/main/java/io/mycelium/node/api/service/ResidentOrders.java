@@ -15,11 +15,14 @@ import io.mycelium.actors.task.body.Work;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.routes.FleetFile.ResidentEntry;
+import io.mycelium.fleet.routes.ResidentStatusFacts;
 import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.KnownLog;
@@ -119,8 +122,21 @@ public final class ResidentOrders implements Listing {
           "the fleet has %d residents, the limit is %d; remove one"
               .formatted(names.size(), ResidentActor.MAX_RESIDENTS));
     }
-    return send(
-        order.name(), replyTo -> new ResidentCommand.Add(rule, order.replace(), cause, replyTo));
+    Outcome added =
+        send(
+            order.name(),
+            replyTo -> new ResidentCommand.Add(rule, order.replace(), cause, replyTo));
+    List<String> volumes = release(rule).map(Manifest::volumes).orElse(List.of());
+    return added instanceof Outcome.Done(var resident) && !volumes.isEmpty()
+        ? new Outcome.Done(resident.with(new ResidentStatusFacts.Volumes(volumes)))
+        : added;
+  }
+
+  /** The release that a new task of the rule would run. */
+  Optional<Manifest> release(ResidentRule rule) {
+    return newest(rule)
+        .flatMap(version -> registry.manifest(rule.component(), version))
+        .map(VerifiedManifest::manifest);
   }
 
   /** The refusal of a rule that has no release. */
@@ -141,7 +157,7 @@ public final class ResidentOrders implements Listing {
     return Optional.empty();
   }
 
-  Optional<Version> newest(ResidentRule rule) {
+  private Optional<Version> newest(ResidentRule rule) {
     VersionRange range =
         ComponentVersionRegistry.of(registry.log()).rangeForTask(rule.component(), rule.range());
     return registry.resolve(rule.component(), range).map(FleetView.ReleaseFacts::version);

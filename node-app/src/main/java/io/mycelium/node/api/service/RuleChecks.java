@@ -1,7 +1,6 @@
 package io.mycelium.node.api.service;
 
 import io.mycelium.actors.event.Feature;
-import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.service.ServiceName;
@@ -29,7 +28,6 @@ import java.util.Optional;
  */
 public final class RuleChecks {
 
-  private final ComponentRegistry registry;
   private final ResidentOrders residents;
   private final TaskAdmission policy;
   private final VersionGate gate;
@@ -37,8 +35,7 @@ public final class RuleChecks {
   /** The checks of one node. */
   public RuleChecks(NodeContext context, PolicyGate policy, VersionGate gate) {
     EntityClient asking = new EntityClient(context.entities(), context.journal());
-    this.registry = context.registry();
-    this.residents = new ResidentOrders(asking, registry);
+    this.residents = new ResidentOrders(asking, context.registry());
     this.policy = new TaskAdmission(policy, PolicyFacts.of(context), asking);
     this.gate = gate;
   }
@@ -56,10 +53,8 @@ public final class RuleChecks {
     ResidentRule tasks = rule.tasks();
     checkTasks("service." + name, tasks, who);
     residents
-        .newest(tasks)
-        .flatMap(version -> registry.manifest(tasks.component(), version))
-        .ifPresent(
-            release -> checkOperation(release.manifest().declaration(), tasks.work().operation()));
+        .release(tasks)
+        .ifPresent(release -> checkOperation(release.declaration(), tasks.work().operation()));
   }
 
   /** Refuses a restart, a rollback or its end while some node can't read their events. */
@@ -106,6 +101,12 @@ public final class RuleChecks {
                   String.join(", ", release.operations().keySet())));
     }
     Program program = release.extras().program();
+    Optional<String> loss =
+        Optional.ofNullable(program).flatMap(own -> own.sandbox().refusalOfService());
+    if (loss.isPresent()) {
+      throw new IllegalArgumentException(
+          "%s %s: %s".formatted(release.component(), release.version(), loss.get()));
+    }
     if (program != null && program.fixedPort() != 0) {
       throw new IllegalArgumentException(
           "%s %s sets PORT to %d, but each replica needs its own; remove PORT from 'env', and publish again"
