@@ -30,7 +30,10 @@ RUN set -e; \
     install -d -o 7480 -g 7480 -m 700 /var/lib/mycelium /var/lib/mycelium-shared /var/lib/mycelium-workers
 
 # Making the start-up cache takes five more JVMs, which a memory limit does not allow for.
-ENV MYCELIUM_DATA=/var/lib/mycelium/fleet \
+# A container's defaults forbid the sandbox, so the node takes no programs. With
+# MYCELIUM_PROGRAMS_SANDBOX=auto it runs them unconfined, and they can read its keys.
+ENV MYCELIUM_PROGRAMS_SANDBOX=required \
+    MYCELIUM_DATA=/var/lib/mycelium/fleet \
     MYCELIUM_SHARED=/var/lib/mycelium-shared \
     MYCELIUM_HEAP=50% \
     MYCELIUM_STARTUP_CACHE=off

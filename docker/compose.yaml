@@ -25,6 +25,9 @@ x-node: &node
 x-environment: &environment
   MYCELIUM_JOIN: https://node-1:7480 https://node-2:7480
   MYCELIUM_SECOND_AUTHORITY: node-2
+  # These containers can't have the sandbox, so they take no programs. With "auto" they run them
+  # unconfined, and a program can read its node's keys.
+  MYCELIUM_PROGRAMS_SANDBOX: ${MYCELIUM_PROGRAMS_SANDBOX:-required}
 
 x-worker: &worker
   <<: *node
@@ -33,6 +36,7 @@ x-worker: &worker
   environment:
     MYCELIUM_JOIN: https://node-1:7480 https://node-2:7480
     MYCELIUM_WORKER: "yes"
+    MYCELIUM_PROGRAMS_SANDBOX: ${MYCELIUM_PROGRAMS_SANDBOX:-required}
   healthcheck:
     # A worker opens no port.
     test: [CMD, mycelium, status]

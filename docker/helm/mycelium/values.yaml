@@ -20,6 +20,10 @@ journal:
 # The text of mycelium.conf for all members. A change restarts them one at a time.
 settings: ""
 
+# These pods can't have the sandbox, so with "required" the members take no programs. With "auto"
+# they run them unconfined, and a program can read the fleet's keys and the journal's password.
+sandbox: required
+
 # Half of the memory limit becomes the heap, and a quarter is for components.
 resources:
   requests:
@@ -61,6 +65,9 @@ workers:
   replicas: 0
   # Empty for those of the members.
   resources: {}
+  # With "auto" they run programs unconfined, and a program can read its worker's keys and the
+  # workers' join token.
+  sandbox: required
   # The text of their mycelium.conf, which overrides what the fleet had when they joined.
   settings: ""
   extraEnv: []

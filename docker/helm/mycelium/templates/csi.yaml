@@ -52,6 +52,8 @@ spec:
               value: {{ include "mycelium.urls" . }}
             - name: MYCELIUM_SETTINGS
               value: /etc/mycelium/mycelium.conf
+            - name: MYCELIUM_PROGRAMS_SANDBOX
+              value: {{ .Values.sandbox | default "required" }}
             {{- include "mycelium.password" . | nindent 12 }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:

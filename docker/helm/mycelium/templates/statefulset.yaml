@@ -58,6 +58,8 @@ spec:
               value: {{ $name }}-shared
             - name: MYCELIUM_SETTINGS
               value: /etc/mycelium/mycelium.conf
+            - name: MYCELIUM_PROGRAMS_SANDBOX
+              value: {{ .Values.sandbox | default "required" }}
             {{- if .Values.serviceMonitor.enabled }}
             - name: MYCELIUM_SHARE_METRICS
               value: "yes"

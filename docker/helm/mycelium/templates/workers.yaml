@@ -64,6 +64,8 @@ spec:
               value: {{ include "mycelium.urls" . }}
             - name: MYCELIUM_SETTINGS
               value: /etc/mycelium/mycelium.conf
+            - name: MYCELIUM_PROGRAMS_SANDBOX
+              value: {{ $workers.sandbox | default "required" }}
             {{- with $workers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           # No liveness probe: the warden restarts a node that hangs beyond its lease.
           readinessProbe:

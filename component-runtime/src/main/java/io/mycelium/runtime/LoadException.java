@@ -56,7 +56,9 @@ public final class LoadException extends RuntimeException {
      * The WebAssembly module can't be read, is beyond a limit, or has an import that is not
      * granted.
      */
-    MODULE_REFUSED;
+    MODULE_REFUSED,
+    /** The program needs the sandbox, or the node's settings require it, and it does not work. */
+    SANDBOX_MISSING;
 
     /** Whether a text is {@link LoadException#coded} with this reason. */
     public boolean isCodeOf(String text) {

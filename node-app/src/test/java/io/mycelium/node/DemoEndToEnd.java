@@ -42,7 +42,7 @@ final class DemoEndToEnd {
         .containsPattern("\\d{8,} bytes came from the source, and 0 from 0 peers")
         .containsPattern(" 0 bytes came from the source, and \\d{8,} from 1 peer")
         .containsPattern(" 0 bytes came from the source, and \\d{8,} from 2 peers")
-        .containsPattern("went on with the number \\d+|has no sandbox")
+        .containsPattern("went on with the number \\d+")
         .contains("Next, run a script of your own")
         .doesNotContain("{\"")
         .doesNotContainPattern("[0-9a-f]{64}");

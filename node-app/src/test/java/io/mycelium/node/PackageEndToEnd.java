@@ -162,7 +162,12 @@ final class PackageEndToEnd {
   void demo_withComponents_seesAllOfIt() throws Exception {
     unpack(COMPONENTS);
 
-    assertThat(done("demo")).contains("All steps of the demo passed.");
+    assertThat(done("demo"))
+        .contains(
+            "programs run unconfined",
+            "skip  its program goes on",
+            "The others passed.",
+            "first install bubblewrap");
   }
 
   @Test
@@ -183,6 +188,8 @@ final class PackageEndToEnd {
 
   @Test
   void worker_joins_runsBothTiersAndAScript_andLeavesToAMemberWhatNeedsAModule() throws Exception {
+    // The bare shell has no bubblewrap.
+    shell.environment().put("MYCELIUM_PROGRAMS_SANDBOX", "auto");
     unpack(WORKER);
     String address = "127.47.0." + new SecureRandom().nextInt(2, 255);
     done("up", "--advertise", address, "--detach");

@@ -3,6 +3,7 @@ package io.mycelium.actors.capability;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.exec.HostOffer;
+import io.mycelium.runtime.exec.Sandbox;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +79,19 @@ public final class CapabilityBoard {
   /** Which JDK module a bundle needs and the node lacks; empty if the node has reported none. */
   public Optional<String> missingModule(NodeId node, Digest root) {
     return MissingModules.remedyIn(reported.getOrDefault(node, List.of()), root);
+  }
+
+  /** Why a node takes no programs, with the remedy; empty unless it has reported that. */
+  public Optional<String> noPrograms(NodeId node) {
+    return sandboxRemedy(node).filter(Sandbox::refusesPrograms);
+  }
+
+  /** The {@link Sandbox#remedy} of a node; empty before its first report. */
+  public Optional<String> sandboxRemedy(NodeId node) {
+    return reported.getOrDefault(node, List.of()).stream()
+        .filter(capability -> capability.name().equals(Sandbox.CAPABILITY))
+        .map(Capability::remedy)
+        .findFirst();
   }
 
   /** Which of the required capabilities the node lacks, with remedies; empty if it has them all. */

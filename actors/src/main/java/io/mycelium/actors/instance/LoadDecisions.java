@@ -104,10 +104,14 @@ final class LoadDecisions {
                         retryAtEpochMs)));
   }
 
-  /** Whether a load has failed for the node's keys, policy or folders, whatever the release. */
+  /**
+   * Whether a load has failed for the node's keys, policy, folders or sandbox, whatever the
+   * release.
+   */
   static boolean isOfNode(AgentReport.Stage stage, String reason) {
     return stage == AgentReport.Stage.UNENTITLED
-        || LoadException.Reason.STORAGE_FAILED.isCodeOf(reason);
+        || LoadException.Reason.STORAGE_FAILED.isCodeOf(reason)
+        || LoadException.Reason.SANDBOX_MISSING.isCodeOf(reason);
   }
 
   /** Fails the load and quarantines a bundle that differs from the published one. */

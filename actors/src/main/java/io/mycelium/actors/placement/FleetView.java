@@ -62,12 +62,19 @@ public record FleetView(
     return noBundle(node, release).or(() -> noModule(node, release));
   }
 
-  /** Why a node is not set up for the images, folders and devices of these releases; else empty. */
+  /** Why a node takes no programs, if one of these releases is a program; else empty. */
+  public Optional<String> noPrograms(NodeId node, List<ReleaseFacts> loaded) {
+    return loaded.stream().anyMatch(ReleaseFacts::program)
+        ? capabilities.noPrograms(node)
+        : Optional.empty();
+  }
+
+  /** Why a node is not set up for the programs, images, folders and devices of these releases. */
   Optional<String> notSetUp(NodeId node, List<ReleaseFacts> loaded) {
     List<String> needed =
         loaded.stream().flatMap(each -> each.capabilities().stream()).distinct().toList();
     if (needed.isEmpty()) {
-      return Optional.empty();
+      return noPrograms(node, loaded);
     }
     long bytes = loaded.stream().mapToLong(ReleaseFacts::contentBytes).sum();
     return capabilities
@@ -298,6 +305,7 @@ public record FleetView(
    * @param capabilities those that its node must have
    * @param runsSteps whether it acts with the rights of its submitters, which no worker may do
    * @param operationBytes the memory of each operation of a program that has its own
+   * @param program whether it is a program, which a node may refuse for lack of the sandbox
    */
   public record ReleaseFacts(
       ComponentId component,
@@ -308,7 +316,8 @@ public record FleetView(
       boolean keepsData,
       List<String> capabilities,
       boolean runsSteps,
-      Map<String, Long> operationBytes) {
+      Map<String, Long> operationBytes,
+      boolean program) {
     /** The operation by which a component says that it keeps data on nodes. */
     public static final String DRAIN = Traits.DRAIN;
 
@@ -329,7 +338,8 @@ public record FleetView(
           keepsData,
           List.of(),
           false,
-          Map.of());
+          Map.of(),
+          false);
     }
 
     /** A release that keeps no data on nodes. */

@@ -296,7 +296,8 @@ public final class ComponentRegistry implements Releases {
         manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN),
         HostOffer.neededBy(manifest),
         manifest.runsSteps(),
-        manifest.program().map(Program::memoryByOperation).orElse(Map.of()));
+        manifest.program().map(Program::memoryByOperation).orElse(Map.of()),
+        manifest.program().isPresent());
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -67,7 +68,9 @@ public sealed interface Target {
     Optional<String> lack = view.noBundle(node, release);
     if (lack.isEmpty()) {
 
-      Optional<String> unmet = view.capabilities().lack(node, release.capabilities());
+      Optional<String> unmet =
+          view.noPrograms(node, List.of(release))
+              .or(() -> view.capabilities().lack(node, release.capabilities()));
       return view.noModule(node, release)
           .<Target>map(Skipped::new)
           .orElseGet(

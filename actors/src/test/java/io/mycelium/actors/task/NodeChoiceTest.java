@@ -18,6 +18,9 @@ import io.mycelium.actors.placement.FleetView.NodeFacts;
 import io.mycelium.actors.placement.FleetView.Usage;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.placement.PromisedRoom.Amount;
+import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.resident.Residents;
+import io.mycelium.actors.resident.Target;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
@@ -25,6 +28,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.exec.Sandbox;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -174,7 +178,8 @@ final class NodeChoiceTest {
             false,
             List.of(),
             false,
-            Map.of("large", 4 * GIB, "huge", 9 * GIB));
+            Map.of("large", 4 * GIB, "huge", 9 * GIB),
+            true);
     FleetView view =
         Tasks.fleetWith(List.of(Tasks.facts(node(1)), Tasks.facts(node(2))), Map.of(), program);
     view.capabilities().putOffer(node(1), new NodeOffer(List.of(), 1_000, 0).leavingForTasks(GIB));
@@ -191,6 +196,36 @@ final class NodeChoiceTest {
   }
 
   @Test
+  void program_waitsForANodeWhoseSandboxWorksOrIsWaived() {
+    FleetView.ReleaseFacts program =
+        new FleetView.ReleaseFacts(
+            SEARCH, Tasks.ONE, Tasks.rootOf(SEARCH), 1, 0, false, List.of(), false, Map.of(), true);
+    FleetView view =
+        Tasks.fleetWith(List.of(Tasks.facts(node(1)), Tasks.facts(node(2))), Map.of(), program);
+    String remedy = Sandbox.REQUIRED + "install bubblewrap";
+    view.capabilities().put(node(1), List.of(new Capability("sandbox", remedy)));
+    view.capabilities().put(node(2), List.of(new Capability("sandbox", remedy)));
+
+    assertThat(Placement.of(Tasks.TASK, Tasks.search(), view, Set.of()))
+        .isInstanceOf(Placement.Nowhere.class)
+        .asString()
+        .contains(remedy);
+    ResidentRule rule =
+        new ResidentRule(
+            SEARCH, VersionRange.ANY, Tasks.work("run"), Residents.rule("all", "run").selector());
+    assertThat(Target.of(rule, VersionRange.ANY, view, true).values())
+        .containsOnly(new Target.Skipped(remedy));
+    FleetView ofJava = Tasks.fleet(view.nodes(), SEARCH);
+    ofJava.capabilities().put(node(1), List.of(new Capability("sandbox", remedy)));
+    assertThat(chosen(Tasks.search(), ofJava)).contains(node(1));
+
+    view.capabilities().put(node(1), List.of(new Capability("sandbox", "")));
+    assertThat(chosen(Tasks.search(), view)).containsExactly(node(1));
+    view.capabilities().put(node(2), List.of(new Capability("sandbox", "install bubblewrap")));
+    assertThat(chosen(Tasks.search(), view)).containsExactlyInAnyOrder(node(1), node(2));
+  }
+
+  @Test
   void image_skipsNodesWithoutASandboxOrRoomInTheirCache() {
     FleetView.ReleaseFacts image =
         new FleetView.ReleaseFacts(
@@ -202,7 +237,8 @@ final class NodeChoiceTest {
             false,
             List.of("sandbox"),
             false,
-            Map.of());
+            Map.of(),
+            true);
     FleetView view =
         Tasks.fleet(
             List.of(Tasks.facts(node(1)), Tasks.facts(node(2))),

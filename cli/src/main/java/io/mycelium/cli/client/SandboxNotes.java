@@ -8,52 +8,68 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.runtime.exec.Sandbox;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** Warns of the nodes that run programs without the sandbox. */
-public final class UnconfinedNodes {
+/** Names the nodes that take no programs for lack of the sandbox, in one line for each remedy. */
+public final class SandboxNotes {
   private static final int MAX_NAMED = 8;
 
-  private UnconfinedNodes() {}
+  private SandboxNotes() {}
 
-  /** The warning for a whole fleet; none if its nodes can't be listed. */
-  public static Optional<String> warning(FleetOptions fleet) {
+  /** The lines for a whole fleet; none if its nodes can't be listed. */
+  public static List<String> of(FleetOptions fleet) {
     try {
-      return warning(ListedNode.all(fleet.client()));
+      return of(ListedNode.all(fleet.client()));
     } catch (RefusedException e) {
-      // A command that has succeeded must not fail for want of a warning.
-      return Optional.empty();
+      // A command that has succeeded must not fail for want of a note.
+      return List.of();
     }
   }
 
-  /** The warning for a list of nodes. */
-  public static Optional<String> warning(List<ListedNode> nodes) {
-    return naming(
-        nodes.stream()
-            .filter(node -> node.facts(NodeFacts.Unconfined.class).unconfined() && !node.isLost())
-            .map(ListedNode::label)
+  /** The lines for a list of nodes. */
+  public static List<String> of(List<ListedNode> nodes) {
+    Map<String, String> remedies = new HashMap<>();
+    for (ListedNode node : nodes) {
+      String remedy = node.facts(NodeFacts.NoPrograms.class).noPrograms();
+      if (!remedy.isEmpty() && !node.isLost()) {
+        remedies.put(node.label(), remedy);
+      }
+    }
+    return lines(remedies);
+  }
+
+  /** The lines for these running nodes of a directory. */
+  public static List<String> of(FleetDirectory here, List<String> nodes) {
+    Map<String, String> remedies = new HashMap<>();
+    for (String node : nodes) {
+      remedy(here, node)
+          .filter(Sandbox::refusesPrograms)
+          .ifPresent(remedy -> remedies.put(node, remedy));
+    }
+    return lines(remedies);
+  }
+
+  private static List<String> lines(Map<String, String> remedyByNode) {
+    Map<String, List<String>> nodesByRemedy =
+        remedyByNode.keySet().stream()
             .sorted()
-            .toList());
-  }
-
-  /** The warning for these running nodes of a directory. */
-  public static Optional<String> warning(FleetDirectory here, List<String> nodes) {
-    return naming(
-        nodes.stream()
-            .filter(node -> remedy(here, node).filter(Sandbox::isUnconfined).isPresent())
-            .toList());
-  }
-
-  private static Optional<String> naming(List<String> names) {
-    if (names.isEmpty()) {
-      return Optional.empty();
-    }
-
-    return Optional.of(
-        "programs run unconfined on %s%s: with no sandbox, they can read the node's keys; 'mycelium doctor' there gives the remedy"
-            .formatted(
-                TerminalText.some(names, MAX_NAMED), names.size() > MAX_NAMED ? " nodes" : ""));
+            .collect(
+                Collectors.groupingBy(
+                    node -> remedyByNode.getOrDefault(node, ""),
+                    TreeMap::new,
+                    Collectors.toList()));
+    return nodesByRemedy.entrySet().stream()
+        .map(
+            each ->
+                "no programs run on %s: %s"
+                    .formatted(TerminalText.some(each.getValue(), MAX_NAMED), each.getKey()))
+        .map(TerminalText::line)
+        .toList();
   }
 
   /** The {@link Sandbox#remedy} that a node of this machine has stored, if it has. */

@@ -55,13 +55,13 @@ final class Counting {
     long attempt =
         Answers.facts(shell.json("describe", "tasks", task(node)), TaskStatusFacts.Summary.class)
             .attempt();
-    if (isUnconfined) {
-      shell.say("This machine has no sandbox, so the program started again. Install bubblewrap.");
-    } else {
-      StepFailedException.require(attempt == 1, "the program is in attempt " + attempt);
-      shell.say("The same process on %s went on with the number %d.".formatted(node, after));
-    }
     MainJob.NODES.forEach(each -> shell.run("task", "cancel", task(each)));
+    if (isUnconfined) {
+      shell.say("This machine has no sandbox, so the program did not go on: it started again.");
+      return Map.of(Report.SKIPPED, "it needs bubblewrap");
+    }
+    StepFailedException.require(attempt == 1, "the program is in attempt " + attempt);
+    shell.say("The same process on %s went on with the number %d.".formatted(node, after));
     return Map.of("attempt", attempt);
   }
 

@@ -102,6 +102,10 @@ public final class DemoCommand extends BaseCommand {
     report.print(out());
     if (report.ok()) {
       print(NEXT);
+      if (report.hasSkipped()) {
+        print(
+            "Such a fleet runs programs only in the sandbox, so first install bubblewrap ('sudo apt install bubblewrap'); 'mycelium doctor' checks it.");
+      }
     }
     if (json != null) {
       report.write(json);

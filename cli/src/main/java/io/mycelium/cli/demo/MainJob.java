@@ -168,7 +168,7 @@ final class MainJob {
       Map<String, Object> measured = action.run();
       figures.put("seconds", seconds(begun));
       figures.putAll(measured);
-      report.add(new Report.Step(name, true, figures));
+      report.add(new Report.Step(name, !figures.containsKey(Report.SKIPPED), figures));
     } catch (IOException | RuntimeException e) {
       failed = true;
       // After any failure, the table and the file still show the finished steps.

@@ -1,6 +1,7 @@
 package io.mycelium.cli.demo;
 
 import io.mycelium.cli.client.ListedNode;
+import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.machine.journal.JournalSetup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,12 +18,15 @@ final class Publishing {
 
   /**
    * Short times, so that an idle component is unloaded, and the unload verified, during the demo.
+   * The demo runs only its own programs, so it also works without the sandbox.
    */
   private static final String OPERATOR_FILE =
       """
       mycelium.instance.idle-grace = 5s
       mycelium.unload.collection-interval = 1s
       mycelium.cache.retain.min-copies = 0
+      mycelium.programs.sandbox = auto
+      mycelium.programs.sandbox = ${?MYCELIUM_PROGRAMS_SANDBOX}
       """;
 
   private final Shell shell;
@@ -51,6 +55,9 @@ final class Publishing {
     long up = nodes.stream().filter(node -> node.summary().state().equals("up")).count();
     StepFailedException.require(up == 3, "3 nodes should be up, %d are".formatted(up));
     shell.run("get", "nodes").lines().forEach(shell::say);
+    if (nodes.stream().anyMatch(node -> node.facts(NodeFacts.Unconfined.class).unconfined())) {
+      shell.say("This machine has no sandbox, so the demo's own programs run unconfined.");
+    }
     return figures;
   }
 

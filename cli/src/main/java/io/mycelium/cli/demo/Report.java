@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
 
 /** The results of the demo's steps. */
 final class Report {
+  /** The figure that says why this machine can't show a step. */
+  static final String SKIPPED = "skipped";
+
   private static final int FIGURES_WIDTH = 110;
 
   private final List<Step> steps = new ArrayList<>();
@@ -23,16 +26,28 @@ final class Report {
    * @param name the behaviour that the step demonstrates
    * @param ok whether its checks passed
    * @param figures its measurements, in the order in which they are shown; a failed step has {@code
-   *     error}
+   *     error}, and a skipped one {@value #SKIPPED}
    */
-  record Step(String name, boolean ok, Map<String, Object> figures) {}
+  record Step(String name, boolean ok, Map<String, Object> figures) {
+    private boolean skipped() {
+      return figures.containsKey(SKIPPED);
+    }
+
+    private String mark() {
+      return ok ? "ok  " : skipped() ? "skip" : "FAIL";
+    }
+  }
 
   void add(Step step) {
     steps.add(step);
   }
 
   boolean ok() {
-    return !steps.isEmpty() && steps.stream().allMatch(Step::ok);
+    return !steps.isEmpty() && steps.stream().allMatch(step -> step.ok() || step.skipped());
+  }
+
+  boolean hasSkipped() {
+    return steps.stream().anyMatch(Step::skipped);
   }
 
   /** The form that {@code --json} writes. */
@@ -50,7 +65,7 @@ final class Report {
       List<String> lines = lines(step.figures());
       for (int i = 0; i < lines.size(); i++) {
         String name = i == 0 ? step.name() : "";
-        String mark = i > 0 ? "    " : step.ok() ? "ok  " : "FAIL";
+        String mark = i > 0 ? "    " : step.mark();
         out.println(
             "%s  %s  %s"
                 .formatted(mark, name + " ".repeat(width - name.length()), lines.get(i))
@@ -60,10 +75,17 @@ final class Report {
     out.println();
     out.println(
         "%s It took %.0f s."
-            .formatted(
-                ok() ? "All steps of the demo passed." : "NOT all steps of the demo passed.",
-                steps.stream().mapToDouble(Report::seconds).sum()));
+            .formatted(verdict(), steps.stream().mapToDouble(Report::seconds).sum()));
     out.flush();
+  }
+
+  private String verdict() {
+    if (!ok()) {
+      return "NOT all steps of the demo passed.";
+    }
+    return hasSkipped()
+        ? "The demo ran without the sandbox, and skipped a step that needs it. The others passed."
+        : "All steps of the demo passed.";
   }
 
   private static double seconds(Step step) {

@@ -11,7 +11,6 @@ import java.util.Map;
 /** The state of the sandbox on a machine's nodes, by their capabilities. */
 final class ConfinementReport {
   private final Map<String, List<String>> nodesByText = new LinkedHashMap<>();
-  private boolean failing;
   private boolean open;
 
   /** Adds a node by the facts of its description. */
@@ -39,8 +38,7 @@ final class ConfinementReport {
           node,
           "no sandbox, so programs can read the node's keys (%s)%s".formatted(remedy, limits));
     } else {
-      failing = true;
-      add(node, remedy);
+      add(node, "takes no programs: " + remedy);
     }
   }
 
@@ -49,9 +47,8 @@ final class ConfinementReport {
     nodesByText.computeIfAbsent(text, _ -> new ArrayList<>()).add(node);
   }
 
-  /** Whether a node loads no programs, because it lacks a required sandbox. */
-  boolean isFailing() {
-    return failing;
+  boolean isEmpty() {
+    return nodesByText.isEmpty();
   }
 
   /** Whether a node has no sandbox. */

@@ -6,7 +6,7 @@ import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetLog;
 import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.LocalNodes;
-import io.mycelium.cli.client.UnconfinedNodes;
+import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.statement.LoneKeys;
 import io.mycelium.cli.statement.ReleaseAdvice;
@@ -346,7 +346,7 @@ public final class DoctorCommand extends FleetCommand {
     FleetDirectory here = FleetDirectory.open(fleet.data()).orElseThrow();
     ConfinementReport programs = new ConfinementReport();
     for (WardenState.NodeState node : LocalNodes.ready(fleet.data())) {
-      UnconfinedNodes.remedy(here, node.name())
+      SandboxNotes.remedy(here, node.name())
           .ifPresentOrElse(
               remedy -> programs.add(node.name(), remedy, ""),
               () -> programs.add(node.name(), "not reported"));
@@ -354,8 +354,13 @@ public final class DoctorCommand extends FleetCommand {
     return check(programs);
   }
 
-  private static Check check(ConfinementReport programs) {
-    return new Check("programs", finding(programs.isFailing(), programs.isOpen()), programs.text());
+  /** A missing sandbox is only a hint, since a machine may run nothing but Java components. */
+  private Check check(ConfinementReport programs) {
+    if (programs.isEmpty()) {
+      SandboxCheck.ofMachine(fleet.data())
+          .ifPresent(remedy -> programs.add("this machine", remedy, ""));
+    }
+    return new Check("programs", finding(false, programs.isOpen()), programs.text());
   }
 
   private static Finding finding(boolean bad, boolean hint) {

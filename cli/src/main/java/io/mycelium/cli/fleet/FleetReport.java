@@ -1,7 +1,7 @@
 package io.mycelium.cli.fleet;
 
 import io.mycelium.cli.client.Contexts;
-import io.mycelium.cli.client.UnconfinedNodes;
+import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.RefusedException;
@@ -102,11 +102,11 @@ final class FleetReport {
             .filter(WardenState.NodeState::isReady)
             .map(WardenState.NodeState::name)
             .toList();
-    Stream.of(
-            UnconfinedNodes.warning(here, ready),
+    Stream.concat(
+            SandboxNotes.of(here, ready).stream(),
             OtherContext.warning(here, Contexts.ofUser(), System.getenv())
-                .filter(_ -> !here.isWorker()))
-        .flatMap(Optional::stream)
+                .filter(_ -> !here.isWorker())
+                .stream())
         .forEach(warning -> err.println("warning: " + warning));
   }
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.ListedNode;
-import io.mycelium.cli.client.UnconfinedNodes;
+import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
@@ -101,7 +101,7 @@ final class FleetStatus {
         add(node);
       }
     }
-    UnconfinedNodes.warning(listed).ifPresent(this::note);
+    SandboxNotes.of(listed).forEach(this::note);
     if (listed.stream().anyMatch(node -> node.summary().knownFrom().equals("gossip"))) {
       problem("the fleet supervisor does not answer; the nodes are listed from gossip");
     }

@@ -34,7 +34,8 @@ public final class RestartCheckCommand implements Callable<Integer> {
       JournalSetup.current(data).ifPresent(JournalLocation::requireDriver);
       ClockRecord.requirePlausible(data, InstantSource.system().instant());
     }
-    Optional<String> problem = SettingsCheck.problem(data);
+    Optional<String> problem =
+        SettingsCheck.problem(data).or(() -> SandboxCheck.restartRefusal(fleet));
     if (problem.isPresent()) {
       throw new RefusedException(problem.get());
     }

@@ -37,8 +37,7 @@ final class SettingsCheck {
       Config common = OperatorFile.read(file);
       List<Config> nodes =
           FleetDirectory.open(root).stream()
-              .flatMap(
-                  fleet -> fleet.nodeIds().keySet().stream().map(name -> ofNode(fleet, name, file)))
+              .flatMap(fleet -> fleet.nodeIds().keySet().stream().map(name -> ofNode(fleet, name)))
               .toList();
       for (Config config : nodes.isEmpty() ? List.of(common) : nodes) {
         var _ = NodeSettings.from(config);
@@ -62,13 +61,14 @@ final class SettingsCheck {
     }
   }
 
-  private static Config ofNode(FleetDirectory fleet, String name, Path file) {
+  /** The settings of one node. */
+  static Config ofNode(FleetDirectory fleet, String name) {
     return new MemberSettings(
             name,
             fleet.identity(name),
             NodeAddress.of(fleet, name),
             FleetStore.connectionFile(fleet),
-            file)
+            fleet.root().resolve(FleetDirectory.OPERATOR_FILE))
         .config();
   }
 }

@@ -6,7 +6,7 @@ import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.BundledComponents;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.ListedNode;
-import io.mycelium.cli.client.UnconfinedNodes;
+import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
@@ -106,7 +106,7 @@ public final class StatusCommand extends FleetCommand {
       if (node.isReady() && node.isRunning()) {
         boolean offline = Files.exists(new NodeFolders(folder).offlineMark());
         status.localNode(node.name(), offline ? "offline" : "up", "", "");
-        UnconfinedNodes.warning(here, List.of(node.name())).ifPresent(status::note);
+        SandboxNotes.of(here, List.of(node.name())).forEach(status::note);
         if (offline) {
           status.note("no member answers, so the worker runs only its offline residents");
         }

@@ -6,7 +6,7 @@ import io.mycelium.api.Version;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.Answers;
-import io.mycelium.cli.client.UnconfinedNodes;
+import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.cli.image.ImageReleases;
 import io.mycelium.cli.image.ImageSource;
 import io.mycelium.cli.image.RegistryOptions;
@@ -134,7 +134,7 @@ public final class PublishCommand extends FleetCommand {
           ProgramFolder.description(folder).getFileName()
               + ", or remove it there to get the next one";
       publish(new Build(bundle, layout, program.fileCount(), versionFile), publisher, log);
-      UnconfinedNodes.warning(fleet).ifPresent(warning -> note("warning: " + warning));
+      SandboxNotes.of(fleet).forEach(warning -> note("warning: " + warning));
     }
   }
 

@@ -33,22 +33,21 @@ final class FleetStatusTest {
   }
 
   @Test
-  void unconfinedNodes_areNoted_andTheFleetIsHealthy() throws IOException {
+  void nodesThatTakeNoPrograms_areNoted_andTheFleetIsHealthy() throws IOException {
     FleetStatus status = new FleetStatus();
     status.nodes(
         ListedNode.of(
             Json.MAPPER.readTree(
                 """
             [{"name": "a", "facts": {"name": "node-1", "state": "up"}},
-             {"name": "b", "facts": {"name": "pi", "state": "up", "worker": true, "unconfined": true}},
-             {"name": "c", "facts": {"state": "lost", "unconfined": true}}]
+             {"name": "b", "facts": {"name": "pi", "state": "up", "worker": true, "no-programs": "install it"}},
+             {"name": "c", "facts": {"name": "nas", "state": "up", "no-programs": "install it"}},
+             {"name": "d", "facts": {"name": "open", "state": "up", "unconfined": true}},
+             {"name": "e", "facts": {"state": "lost", "no-programs": "allow it"}}]
             """)));
 
     assertThat(status.problems()).isEmpty();
-    assertThat(status.notes())
-        .singleElement()
-        .asString()
-        .startsWith("programs run unconfined on pi:");
+    assertThat(status.notes()).containsExactly("no programs run on nas, pi: install it");
   }
 
   @Test

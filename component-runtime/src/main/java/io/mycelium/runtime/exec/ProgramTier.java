@@ -82,9 +82,9 @@ public final class ProgramTier implements Tier {
     if (!request.dependencies().isEmpty() || !program.sandbox().equals(SandboxSpec.NONE)) {
       requireSandbox();
     }
-    if (!remedy.isEmpty() && settings.programs().sandbox() == ProgramSettings.Mode.REQUIRED) {
+    if (Sandbox.refusesPrograms(remedy)) {
       throw new LoadException(
-          LoadException.Reason.PROCESS_FAILED, request.slotName() + ": " + remedy);
+          LoadException.Reason.SANDBOX_MISSING, request.slotName() + ": " + remedy);
     }
     Path files = request.jars().getFirst().toAbsolutePath();
     SlotStorage storage = request.storage();
@@ -150,7 +150,7 @@ public final class ProgramTier implements Tier {
     String remedy = settings.sandbox().remedy();
     if (!remedy.isEmpty()) {
       throw new LoadException(
-          LoadException.Reason.PROCESS_FAILED,
+          LoadException.Reason.SANDBOX_MISSING,
           "images, folders and devices need the sandbox: " + remedy);
     }
   }

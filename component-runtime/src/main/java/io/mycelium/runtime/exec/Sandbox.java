@@ -37,6 +37,10 @@ public final class Sandbox {
    */
   public static final String REQUIRED = "mycelium.programs.sandbox is required, but ";
 
+  /** Ends that remedy. */
+  private static final String WAIVER =
+      "; or allow unconfined programs with 'mycelium.programs.sandbox = auto' in mycelium.conf and 'mycelium restart'";
+
   static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
 
   private static final boolean IS_ROOT =
@@ -233,24 +237,29 @@ public final class Sandbox {
     String lack = lack();
     return lack.isEmpty() || settings.sandbox() != ProgramSettings.Mode.REQUIRED
         ? lack
-        : REQUIRED + lack;
+        : REQUIRED + lack + WAIVER;
   }
 
   /** Whether a node with this {@link #remedy} runs programs without the sandbox. */
   public static boolean isUnconfined(String remedy) {
-    return !remedy.isEmpty() && !remedy.startsWith(REQUIRED);
+    return !remedy.isEmpty() && !refusesPrograms(remedy);
+  }
+
+  /** Whether a node with this {@link #remedy} takes no programs. */
+  public static boolean refusesPrograms(String remedy) {
+    return remedy.startsWith(REQUIRED);
   }
 
   private synchronized String lack() {
     if (settings.sandbox() == ProgramSettings.Mode.OFF) {
-      return "mycelium.programs.sandbox is off: set it to auto, and run 'mycelium restart' on the node's machine";
+      return "mycelium.programs.sandbox is off: set it to required, and run 'mycelium restart' on the node's machine";
     }
     if (working != null) {
       return "";
     }
     Optional<Path> bwrap = Executables.onPath("bwrap", searchPath).findFirst();
     if (bwrap.isEmpty()) {
-      return "bwrap is not on the node's PATH: install bubblewrap";
+      return "bwrap is not on the node's PATH: install bubblewrap ('sudo apt install bubblewrap')";
     }
     try {
       Working candidate =

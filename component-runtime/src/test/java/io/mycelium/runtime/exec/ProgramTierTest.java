@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.confinement.Confinement;
 import java.io.IOException;
@@ -81,7 +82,12 @@ final class ProgramTierTest extends ProgramContract {
       assertThat(auto.script("").confinement().orElseThrow())
           .contains("no sandbox", "install bubblewrap");
       assertThatThrownBy(() -> strict.script(""))
-          .hasMessageContainingAll("is required", "install bubblewrap");
+          .isInstanceOfSatisfying(
+              LoadException.class,
+              refused ->
+                  assertThat(refused.reason()).isEqualTo(LoadException.Reason.SANDBOX_MISSING))
+          .hasMessageContainingAll(
+              "is required", "apt install bubblewrap", "mycelium.programs.sandbox = auto");
     }
   }
 

@@ -125,6 +125,13 @@ public final class StatementStore implements StatementKeeper {
     }
   }
 
+  /** Whether the kept log has the publication of a program. No signature is verified. */
+  public synchronized boolean hasProgram() {
+    return entries.stream()
+        .flatMap(entry -> entry.publication().stream())
+        .anyMatch(publication -> publication.traits().program());
+  }
+
   /** Makes all that was kept survive a power loss. */
   public synchronized void force() throws IOException {
     write();

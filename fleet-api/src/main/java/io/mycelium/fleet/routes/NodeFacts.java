@@ -52,6 +52,9 @@ public sealed interface NodeFacts extends ApiRecord {
   /** Marks a node that runs programs without the sandbox. */
   record Unconfined(boolean unconfined) implements NodeFacts {}
 
+  /** Why the node takes no programs, and what to do; empty if it takes them. */
+  record NoPrograms(String noPrograms) implements NodeFacts {}
+
   /** The node's present and missing capabilities; not in lists. */
   record Capabilities(List<String> capabilities, List<MissingCapability> missingCapabilities)
       implements NodeFacts {}

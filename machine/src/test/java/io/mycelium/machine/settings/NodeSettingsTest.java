@@ -43,6 +43,7 @@ final class NodeSettingsTest {
     NodeSettings settings = with("");
 
     assertThat(settings.zone()).isEqualTo("local");
+    assertThat(settings.programs().sandbox()).isEqualTo(ProgramSettings.Mode.REQUIRED);
     assertThat(settings.sources()).isEmpty();
     assertThat(settings.witnesses()).isEmpty();
     assertThat(settings.collectionInterval()).isEqualTo(Duration.ofSeconds(30));
@@ -134,7 +135,7 @@ final class NodeSettingsTest {
                 default-memory = 2 MiB
                 max-disk = 7 MiB
                 stop-grace = 4s
-                sandbox = required
+                sandbox = auto
                 path = /opt/bin
                 visible-paths = [/opt]
               }
@@ -193,7 +194,7 @@ final class NodeSettingsTest {
                     2 << 20,
                     7 << 20,
                     Duration.ofSeconds(4),
-                    ProgramSettings.Mode.REQUIRED,
+                    ProgramSettings.Mode.AUTO,
                     "/opt/bin",
                     List.of(Path.of("/opt"))),
                 new ComponentValues(Map.of())));

@@ -68,34 +68,59 @@ final class PublishEndToEnd {
   }
 
   @Test
-  void fleetWithoutASandbox_besideAnotherContext_isNotUnnoticed() throws Exception {
+  void fleetWithoutBubblewrap_besideAnotherContext_takesProgramsOnceItIsInstalled()
+      throws Exception {
     Path folder = program("open", "[pwd]");
-    assertThat(verbs.done("status")).doesNotContain("unconfined");
-    Path home = Files.createDirectories(fleet.work().resolve("unconfined"));
+    String warning = "no programs run on node-1:";
+    String[] remedies = {"apt install bubblewrap", "mycelium.programs.sandbox = auto"};
+    assertThat(verbs.done("status")).doesNotContain(warning);
+    Path home = Files.createDirectories(fleet.work().resolve("bare"));
     Files.writeString(
         home.resolve("token"), verbs.done("token", "create", "far", "--role", "admin"));
     Shell.program(
         home.resolve("mycelium"),
-        "MYCELIUM_CONFIG=%s MYCELIUM_PROGRAMS_SANDBOX=off MYCELIUM_SKIP_BUILD=1 exec %s \"$@\""
-            .formatted(home.resolve("config"), Internals.launcher(verbs)));
+        "PATH=%s MYCELIUM_CONFIG=%s MYCELIUM_SKIP_BUILD=1 exec %s \"$@\" --data fleet"
+            .formatted(home.resolve("tools"), home.resolve("config"), Internals.launcher(verbs)));
     Shell shell = new Shell(home, home, home);
-    String warning = "programs run unconfined on node-1:";
+    shell.run("mkdir tools fleet; ln -s /usr/bin/* tools; rm tools/bwrap");
+    Path settings = home.resolve("fleet/mycelium.conf");
 
     try {
+      assertThat(shell.run("mycelium doctor").output()).contains(remedies);
+      Files.writeString(settings, "mycelium.programs.sandbox = auto");
       assertThat(
               shell
                   .run(
-                      "mycelium login %s --token-file token --name far; mycelium up --nodes 1 --detach --data fleet"
+                      "mycelium login %s --token-file token --name far; mycelium up --nodes 1 --detach"
                           .formatted(Internals.base(fleet.anyReady().api())))
                   .output())
-          .contains(warning, "the current context is 'far'", "pass --data");
-      Shell.Ended status = shell.run("mycelium status --data fleet");
-      assertThat(status.output()).contains(warning);
-      assertThat(status.code()).as(status.output()).isZero();
-      assertThat(shell.run("mycelium doctor --data fleet").output()).contains("set it to auto");
-      assertThat(shell.run("mycelium publish --data fleet " + folder).output()).contains(warning);
+          .contains("the current context is 'far'", "pass --data")
+          .doesNotContain(warning);
+      Files.delete(settings);
+      assertThat(shell.run("mycelium restart --dry-run").output()).contains("checks have passed");
+      assertThat(
+              shell.run("mycelium publish %s; mycelium run open main".formatted(folder)).output())
+          .contains("/bare/fleet/nodes/");
+      assertThat(shell.run("mycelium restart").output())
+          .contains("not restarted", "node-1 would stop taking programs")
+          .contains(remedies);
+      Files.writeString(settings, "mycelium.programs.sandbox = required");
+      assertThat(shell.run("mycelium restart --dry-run").output()).contains("checks have passed");
+      Files.delete(settings);
+
+      assertThat(shell.run("mycelium down; mycelium up --detach").output())
+          .contains(warning)
+          .contains(remedies);
+      assertThat(shell.run("mycelium status").output()).contains(warning).contains(remedies);
+      assertThat(shell.run("mycelium doctor").output()).contains(remedies);
+      assertThat(shell.run("mycelium run open main --id early --timeout 2").output())
+          .contains(remedies);
+
+      shell.run("ln -s /usr/bin/bwrap tools");
+      assertThat(shell.run("mycelium task output early --wait").output()).contains("/mycelium/");
+      assertThat(shell.run("mycelium status").output()).doesNotContain(warning);
     } finally {
-      shell.run("mycelium down --data fleet");
+      shell.run("mycelium down");
     }
   }
 

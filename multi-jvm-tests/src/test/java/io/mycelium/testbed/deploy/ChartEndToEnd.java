@@ -24,7 +24,8 @@ final class ChartEndToEnd {
 
   private static final String HELM =
       "helm upgrade --install mycelium $CHECKOUT/docker/helm/mycelium --set image.repository=localhost/mycelium"
-          + " --set journal.address=cassandra://cassandra@cassandra/mycelium --set journal.existingSecret=cassandra-login";
+          + " --set journal.address=cassandra://cassandra@cassandra/mycelium --set journal.existingSecret=cassandra-login"
+          + " --set sandbox=auto --set workers.sandbox=auto";
 
   private static final String FOUNDER = "kubectl exec mycelium-0 -- mycelium ";
 

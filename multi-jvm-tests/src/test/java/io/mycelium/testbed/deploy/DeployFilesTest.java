@@ -25,6 +25,9 @@ final class DeployFilesTest {
         .containsExactly("cassandra", "node-1", "node-2", "node-3");
     assertThat(services.findValuesAsText("MYCELIUM_JOURNAL"))
         .containsExactly("cassandra://cassandra:9042/mycelium");
+    assertThat(services.findValuesAsText("MYCELIUM_PROGRAMS_SANDBOX"))
+        .hasSize(3)
+        .containsOnly("required");
     assertThat(services.findValuesAsText("read_only")).containsExactly("true", "true", "true");
     assertThat(services.findValuesAsText("mem_limit")).hasSize(3).containsOnly("1073741824");
   }
@@ -42,7 +45,7 @@ final class DeployFilesTest {
       assertThat(worker.path("hostname").asText()).isEqualTo(name);
       assertThat(worker.path("environment").fieldNames())
           .toIterable()
-          .containsExactly("MYCELIUM_JOIN", "MYCELIUM_WORKER");
+          .containsExactly("MYCELIUM_JOIN", "MYCELIUM_PROGRAMS_SANDBOX", "MYCELIUM_WORKER");
       assertThat(worker.path("volumes").findValuesAsText("source"))
           .containsExactly(name, "worker-token");
       assertThat(worker.at("/volumes/1/read_only").asBoolean()).isTrue();

@@ -177,6 +177,25 @@ final class HelmChartTest {
   }
 
   @Test
+  void sandbox_waivedForWorkers_staysRequiredForMembers() {
+    String pods =
+        api.done(
+            "helm",
+            "template",
+            "m",
+            CHART,
+            "--set=workers.replicas=1",
+            "--set=workers.sandbox=auto");
+
+    assertThat(pods.replaceAll("\\s+", " "))
+        .containsSubsequence(
+            "templates/statefulset.yaml",
+            "_SANDBOX value: required",
+            "templates/workers.yaml",
+            "_SANDBOX value: auto");
+  }
+
+  @Test
   void passwordAndSettings_arriveUnchanged_andThePasswordOnlyInItsSecret() {
     assertThat(secret("m-journal", "password")).isEqualTo("a \"b\" {c}");
     assertThat(api.get("configmap/m", NAMESPACE).at("/data/mycelium.conf").asText())

@@ -21,15 +21,13 @@ final class CapabilityView {
     return board.offerOf(id).map(offer -> shown.with(facts(offer))).orElse(shown);
   }
 
-  /** The node, marked if it has reported that it runs programs without the sandbox. */
+  /** The node, marked if it has reported that it takes no programs, or runs them unconfined. */
   static Resource marked(Resource node, CapabilityBoard board) {
-    return board.of(new NodeId(node.name())).orElse(List.of()).stream()
-            .anyMatch(
-                capability ->
-                    capability.name().equals(Sandbox.CAPABILITY)
-                        && Sandbox.isUnconfined(capability.remedy()))
-        ? node.with(new NodeFacts.Unconfined(true))
-        : node;
+    String remedy = board.sandboxRemedy(new NodeId(node.name())).orElse("");
+    if (Sandbox.refusesPrograms(remedy)) {
+      return node.with(new NodeFacts.NoPrograms(remedy));
+    }
+    return Sandbox.isUnconfined(remedy) ? node.with(new NodeFacts.Unconfined(true)) : node;
   }
 
   private static NodeFacts facts(NodeOffer offer) {
