@@ -63,11 +63,28 @@ record Autostart(ServiceManager manager, SystemPrograms programs) {
   private void store(SystemdUnit unit, Path file) throws IOException {
     Path packaged = manager.packagedUnitOf(unit.data());
     if (Files.notExists(packaged) || !TextFile.read(packaged).strip().equals(unit.text().strip())) {
-      DurableFile.replace(file, unit.text().getBytes(UTF_8));
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+      writePublic(file, unit.text());
+      Optional<Path> exemption = manager.exemptionOf(unit.data());
+      if (exemption.isPresent()) {
+        Files.createDirectories(exemption.get().resolveSibling(""));
+        writePublic(exemption.get(), unit.exemption());
+      }
     } else if (Files.exists(file)) {
       link("disable", file);
-      Files.delete(file);
+      deleteUnit(unit.data());
+    }
+  }
+
+  private static void writePublic(Path file, String text) throws IOException {
+    DurableFile.replace(file, text.getBytes(UTF_8));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
+  private void deleteUnit(Path data) throws IOException {
+    Files.deleteIfExists(manager.unitOf(data));
+    Optional<Path> exemption = manager.exemptionOf(data);
+    if (exemption.isPresent()) {
+      Files.deleteIfExists(exemption.get());
     }
   }
 
@@ -96,7 +113,7 @@ record Autostart(ServiceManager manager, SystemPrograms programs) {
     try {
       if (isWrittenHere(file)) {
         Files.deleteIfExists(manager.variablesOf(data));
-        Files.deleteIfExists(manager.unitOf(data));
+        deleteUnit(data);
       }
       return true;
     } catch (IOException e) {

@@ -103,6 +103,8 @@ record SystemdUnit(ServiceManager manager, Path launcher, Path data, String owne
         Delegate=yes
         OOMPolicy=continue
         LimitNOFILE=65536
+        # The node limits the processes of each program, and all of them together may exceed systemd's default.
+        TasksMax=infinity
         %8$s
         [Install]
         WantedBy=%9$s
@@ -117,6 +119,15 @@ record SystemdUnit(ServiceManager manager, Path launcher, Path data, String owne
                 word(data).replace("$", "$$"),
                 isolated ? ISOLATION : "",
                 system ? "multi-user.target" : "default.target");
+  }
+
+  /** The setting of needrestart for this unit, in Perl. */
+  String exemption() {
+    return """
+        # A restart of the unit would end its programs. 'mycelium restart' keeps them.
+        $nrconf{override_rc}{qr(^%s\\.service$)} = 0;
+        """
+        .formatted(nameOf(data));
   }
 
   private static String plain(Path path) {

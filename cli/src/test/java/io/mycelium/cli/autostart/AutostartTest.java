@@ -23,12 +23,13 @@ final class AutostartTest {
 
   @TempDir private Path folder;
   @TempDir private Path packages;
+  @TempDir private Path needrestart;
   private final List<String> calls = new ArrayList<>();
   private final Map<String, SystemPrograms.Ended> answers = new HashMap<>();
 
   private Autostart as(String user) {
     return new Autostart(
-        new ServiceManager(user, folder, packages),
+        new ServiceManager(user, folder, packages, needrestart),
         command -> {
           calls.add(String.join(" ", command));
           return answers.getOrDefault(command.getFirst(), new SystemPrograms.Ended(0, ""));
@@ -47,6 +48,8 @@ final class AutostartTest {
             ServiceManager.SYSTEM, LAUNCHER, SystemdUnit.STANDARD_DATA, "mycelium", false);
 
     assertThat(Path.of("../docker/mycelium.service")).hasContent(unit.text());
+    assertThat(unit.text().lines()).contains("TasksMax=infinity");
+    assertThat(Path.of("../launcher/debian/needrestart.conf")).hasContent(unit.exemption());
   }
 
   @Test
@@ -65,6 +68,20 @@ final class AutostartTest {
     assertThat(calls.getLast()).endsWith("systemctl disable " + UNIT);
     assertThat(folder).isEmptyDirectory();
     assertThat(as("root").disable(DATA)).isFalse();
+  }
+
+  @Test
+  void unit_ofTheSystem_isExemptFromNeedrestart_untilItIsDisabled() {
+    enable(USER, Map.of());
+    assertThat(needrestart).isEmptyDirectory();
+
+    enable("root", Map.of());
+    assertThat(needrestart.resolve("conf.d", UNIT + ".conf"))
+        .content()
+        .contains("$nrconf{override_rc}{qr(^%s$)} = 0;".formatted(UNIT.replace(".", "\\.")));
+
+    assertThat(as("root").disable(DATA)).isTrue();
+    assertThat(needrestart.resolve("conf.d")).isEmptyDirectory();
   }
 
   @Test
@@ -95,6 +112,7 @@ final class AutostartTest {
     assertThat(calls.getLast()).endsWith("systemctl disable mycelium.service");
     assertThat(folder).isEmptyDirectory();
     assertThat(packaged).exists();
+    assertThat(needrestart.resolve("conf.d")).isEmptyDirectory();
   }
 
   @Test
