@@ -44,7 +44,8 @@ final class SandboxCheck {
     return Optional.empty();
   }
 
-  private static boolean isDefault(Config config) {
+  /** Whether neither a file nor a variable sets the mode of the sandbox. */
+  static boolean isDefault(Config config) {
     return "reference.conf".equals(config.getValue(KEY).origin().resource());
   }
 

@@ -57,6 +57,17 @@ final class SettingsCheckTest {
   }
 
   @Test
+  void sandbox_writtenOut_isNoDefault() throws IOException {
+    found();
+    FleetDirectory fleet = FleetDirectory.open(root).orElseThrow();
+    assertThat(SandboxCheck.isDefault(SettingsCheck.ofNode(fleet, "node-1"))).isTrue();
+
+    assertThat(problem("mycelium.nodes.node-1.programs.sandbox = required")).isEmpty();
+
+    assertThat(SandboxCheck.isDefault(SettingsCheck.ofNode(fleet, "node-1"))).isFalse();
+  }
+
+  @Test
   void settings_beforeTheFirstStart_areReadToo() throws IOException {
     assertThat(SettingsCheck.problem(root)).isEmpty();
     assertThat(problem("mycelium.start-limit = soon")).get().asString().contains("start-limit");

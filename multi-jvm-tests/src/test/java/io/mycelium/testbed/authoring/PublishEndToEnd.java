@@ -79,7 +79,7 @@ final class PublishEndToEnd {
         home.resolve("token"), verbs.done("token", "create", "far", "--role", "admin"));
     Shell.program(
         home.resolve("mycelium"),
-        "PATH=%s MYCELIUM_CONFIG=%s MYCELIUM_SKIP_BUILD=1 exec %s \"$@\" --data fleet"
+        "[ $1 = login ] || set -- \"$@\" --data fleet; PATH=%s MYCELIUM_CONFIG=%s MYCELIUM_SKIP_BUILD=1 exec %s \"$@\""
             .formatted(home.resolve("tools"), home.resolve("config"), Internals.launcher(verbs)));
     Shell shell = new Shell(home, home, home);
     shell.run("mkdir tools fleet; ln -s /usr/bin/* tools; rm tools/bwrap");
@@ -100,7 +100,7 @@ final class PublishEndToEnd {
       assertThat(shell.run("mycelium restart --dry-run").output()).contains("checks have passed");
       assertThat(
               shell.run("mycelium publish %s; mycelium run open main".formatted(folder)).output())
-          .contains("/bare/fleet/nodes/");
+          .contains("fleet/nodes/node-1/");
       assertThat(shell.run("mycelium restart").output())
           .contains("not restarted", "node-1 would stop taking programs")
           .contains(remedies);
