@@ -117,7 +117,8 @@ final class PublishEndToEnd {
           .contains(remedies);
 
       shell.run("ln -s /usr/bin/bwrap tools");
-      assertThat(shell.run("mycelium task output early --wait").output()).contains("/mycelium/");
+      assertThat(shell.run("mycelium task output early --wait --result").output())
+          .contains("/mycelium/component");
       assertThat(shell.run("mycelium status").output()).doesNotContain(warning);
     } finally {
       shell.run("mycelium down");
