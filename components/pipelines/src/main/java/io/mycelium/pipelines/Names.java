@@ -2,6 +2,7 @@ package io.mycelium.pipelines;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,11 +16,14 @@ final class Names {
   static String advice(String typed, Collection<String> known) {
     return "there are "
         + some(known, MAX_LISTED)
-        + known.stream()
-            .max(Comparator.comparingDouble(name -> likeness(typed, name)))
-            .filter(name -> likeness(typed, name) >= 0.6)
-            .map(". Did you mean '%s'?"::formatted)
-            .orElse("");
+        + nearest(typed, known, 0.6).map(". Did you mean '%s'?"::formatted).orElse("");
+  }
+
+  /** The known name that is most like this one, if they have this share of letters in common. */
+  static Optional<String> nearest(String typed, Collection<String> known, double share) {
+    return known.stream()
+        .max(Comparator.comparingDouble(name -> likeness(typed, name)))
+        .filter(name -> likeness(typed, name) >= share);
   }
 
   /** The first names, and the number of the others. */

@@ -148,19 +148,20 @@ final class Omissions {
     }
   }
 
-  /** A task without files passes on its standard output, even an empty one. */
+  /** A task without files passes on its standard output, which must not pass for those files. */
   private void checkSilentItems(Source source) {
     if (!takenBy(source).allMatch(Omissions::isStdout)) {
       Set<String> silent =
           takenBy(source).map(File::item).collect(Collectors.toCollection(TreeSet::new));
       takenBy(source)
-          .filter(file -> !isStdout(file) || file.entry().sizeBytes() > 0)
+          .filter(file -> !isStdout(file) || (source.namesStdout() && file.entry().sizeBytes() > 0))
           .forEach(file -> silent.remove(file.item()));
       warn(
           source,
-          "gets only an empty 'stdout' of these items, while others have written files",
+          "gets only 'stdout' of these items, while others have written files",
           silent,
-          "let step %s write their files".formatted(source.step()));
+          "let step %s write their files, name the wanted files in a glob"
+              .formatted(source.step()));
     }
   }
 

@@ -62,7 +62,9 @@ final class Runner {
     this.changes = changes;
     for (Pipeline.Step step : request.steps()) {
       boolean wantsStdout = readersOf(step.name()).stream().anyMatch(Source::namesStdout);
-      steps.put(step.name(), new StepRun(step, fleet, wantsStdout));
+      StepRun run = new StepRun(step, fleet, wantsStdout);
+      steps.put(step.name(), run);
+      StepArguments.misspelt(step, run.resolved.variables()).forEach(warnings::addUnsafe);
     }
     request.pipeline().unsafe().forEach(warnings::addUnsafe);
     request.pipeline().warnings().forEach(warnings::add);

@@ -3,7 +3,6 @@ package io.mycelium.pipelines;
 import io.mycelium.api.TaskFailedException;
 import io.mycelium.sheet.Sheet;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,14 +55,11 @@ record SetArgument(boolean adds, String step, String argument) {
   }
 
   private static List<String> knownKeys(Pipeline.Step step, List<String> variables) {
-    int prefix = Sheet.variable("").length();
     return Stream.concat(
             step.work().arguments().stream()
                 .map(StepArguments::keyOf)
                 .filter(key -> !step.newKeys().contains(key)),
-            variables.stream()
-                .filter(variable -> !step.variables().contains(variable))
-                .map(variable -> variable.substring(prefix).toLowerCase(Locale.ROOT)))
+            StepArguments.unsetKeys(step, variables).stream())
         .toList();
   }
 }

@@ -59,6 +59,33 @@ record StepArguments(Consumer<String> warnings, Consumer<String> unsafe) {
     return argument.substring(0, argument.startsWith(":=", end - 1) ? end - 1 : end);
   }
 
+  /** The keys of the variables that a command names, and that its step's arguments do not set. */
+  static List<String> unsetKeys(Pipeline.Step step, List<String> variables) {
+    int prefix = Sheet.variable("").length();
+    return variables.stream()
+        .filter(variable -> !step.variables().contains(variable))
+        .map(variable -> variable.substring(prefix).toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  /** A message for each key that a command does not name, while it lacks a very similar one. */
+  static List<String> misspelt(Pipeline.Step step, List<String> variables) {
+    List<String> unset = unsetKeys(step, variables);
+    return step.work().arguments().stream()
+        .map(StepArguments::keyOf)
+        .filter(key -> !variables.contains(Sheet.variable(key)))
+        .flatMap(
+            key ->
+                Names.nearest(key, unset, 0.8)
+                    .map(
+                        meant ->
+                            "its command does not name the argument '%s'. Did you mean '%s'?"
+                                .formatted(key, meant))
+                    .stream())
+        .map(step.at()::located)
+        .toList();
+  }
+
   /** The arguments of a step with one of {@code --set}, which replaces that with its key. */
   List<String> with(List<String> arguments, SetArgument set) {
     String argument = set.argument();

@@ -36,7 +36,8 @@ final class OmissionsTest {
           s/old/*/n           | a=n old/b=n                   |
           s/*/*.txt           | a=x.txt,.y.txt,z.log          | a/.y.txt
           s                   | a=log b=log,stdout!           | a
-          s                   | a=log b=stdout                |
+          s                   | a=log b=stdout                | b
+          s/*/{log,stdout}    | a=log b=stdout                |
           s/*/log             | a=log b=log,stdout!           |
           s                   | a=n b=stdout?                 | b
           s/*/stdout          | a=stdout b=stdout?            |

@@ -278,4 +278,18 @@ final class RemediesTest {
     assertThat(String.join(" ", runner.upstream().step("s").work().arguments()))
         .isEqualTo(arguments);
   }
+
+  @Test
+  void misspeltKey_inTheFile() {
+    String text = "steps: {s: {run: c/s, with: {%s: 3, other: 1}}}";
+    FakeSteps fleet = Runs.fleet(1);
+    fleet.variables = List.of("MYCELIUM_INPUT_MIN_LEN");
+    String advice =
+        advice("Did you mean '(.*?)'", () -> Runs.run(text.formatted("min_lne"), fleet));
+    assertThat(fleet.tasks).isEmpty();
+
+    Runner runner = Runs.run(text.formatted(advice), fleet);
+
+    assertThat(runner.upstream().step("s").work().arguments()).contains("min_len=3");
+  }
 }
