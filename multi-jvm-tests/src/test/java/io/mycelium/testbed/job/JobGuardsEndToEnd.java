@@ -19,6 +19,7 @@ import io.mycelium.testbed.FleetExtension;
 import io.mycelium.testbed.FleetPlan;
 import io.mycelium.testbed.Internals;
 import io.mycelium.testbed.Waiting;
+import io.mycelium.testbed.support.WrittenComponent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -365,6 +366,36 @@ final class JobGuardsEndToEnd {
     assertThat(work.resolve("retried/line-1/stdout")).hasContent("old");
     assertThat(List.of("retried/line-2", "again/line-1", "again/line-2"))
         .allSatisfy(item -> assertThat(work.resolve(item + "/stdout")).hasContent("new set"));
+  }
+
+  @Test
+  void settingsOfADependency_failAJobIfTheyChange_andArePartOfAKey() throws IOException {
+    String contract = "package acme; public interface Clock { long now(); }";
+    String main =
+        """
+        package demo;
+        import acme.Clock; import io.mycelium.api.*;
+        public final class Main implements Component {
+          public void start(ComponentContext c) { c.services().%s; }
+          public byte[] run(TaskContext t) { return new byte[0]; }
+        }
+        """;
+    String offer = main.formatted("offer(Clock.class, () -> 1)");
+    new WrittenComponent("clock", "1.0.0", offer, contract, "1.0.0", "").publish(FLEET.fleet());
+    String require = main.formatted("require(Clock.class)");
+    new WrittenComponent("app", "1.0.0", require, contract, "", "^1.0.0").publish(FLEET.fleet());
+    write("once", "a\n");
+    String run = "run app nothing --each-line WORK/once ";
+    done(run + "--reuse");
+    done(run + "--job timed --detach --where clock=set");
+
+    done("config set clock:zone other");
+    done("config set labels.clock set");
+
+    assertThat(refused("job status timed --wait")).contains("settings of clock have changed");
+    done("job retry timed --wait");
+    assertThat(done(run + "--reuse")).contains("(1 ran, 0 reused)");
+    assertThat(done(run + "--reuse")).contains("(0 ran, 1 reused)");
   }
 
   private static void publishKept(String word) throws IOException {
