@@ -12,6 +12,7 @@ replicas: 3
 journal:
   # postgresql://USER@HOST[:PORT][,HOST[:PORT]]/DATABASE, whose database must exist, or
   # cassandra://[USER@]HOST[:PORT][,HOST[:PORT]]/KEYSPACE. A missing keyspace is created.
+  # The certificate of PostgreSQL is verified, unless the address ends in, say, ?sslmode=disable.
   address: cassandra://cassandra:9042/mycelium
   # The password of USER: either the text, or the name of a Secret with the key "password".
   password: ""
