@@ -42,7 +42,7 @@ final class AppArmorProfileTest {
   private String setup() throws IOException, InterruptedException {
     return shell.done(
         List.of(
-            "bash", "-c", SCRIPT, Program.HOME.resolve("launcher/debian/apparmor.sh").toString()));
+            "bash", "-c", SCRIPT, Rooms.ROOT.resolve("launcher/debian/apparmor.sh").toString()));
   }
 
   @Test
@@ -53,7 +53,7 @@ final class AppArmorProfileTest {
     assertThat(setup()).contains("installed the AppArmor profile");
 
     assertThat(root.resolve("loaded")).content().endsWith("etc/apparmor.d/bwrap\n");
-    assertThat(Program.HOME.resolve("docs/authors/programs.md"))
+    assertThat(Rooms.ROOT.resolve("docs/authors/programs.md"))
         .content()
         .contains(Files.readString(profile).replaceFirst("#.*\n", ""));
   }

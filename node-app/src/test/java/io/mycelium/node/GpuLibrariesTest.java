@@ -30,7 +30,7 @@ final class GpuLibrariesTest {
     Files.createFile(system.resolve("libcudart.so.12"));
     Files.createFile(system.resolve("libEGL.so.1"));
     String command =
-        Files.readAllLines(Program.HOME.resolve("docs/authors/devices.md")).stream()
+        Files.readAllLines(Rooms.ROOT.resolve("docs/authors/devices.md")).stream()
             .filter(line -> line.strip().startsWith("cp -a "))
             .findFirst()
             .orElseThrow()

@@ -16,7 +16,7 @@ final class SandboxObstacles {
       Pattern.compile("(?m)^(?:\\S+ ){4}/proc/(?!sys/fs/binfmt_misc |fs/nfsd )");
 
   private static final String APPARMOR =
-      "give bwrap an AppArmor profile with the rule 'userns,' (docs/authors/programs.md; with the Debian package, run 'sudo mycelium setup sandbox')";
+      "give bwrap an AppArmor profile with the rule 'userns,' (docs/authors/programs.md), or with the Debian package run 'sudo mycelium setup sandbox'";
 
   private SandboxObstacles() {}
 

@@ -60,7 +60,7 @@ final class BaselineSettingsTest {
     Map<String, String> kept = kept(FIT, Map.of(), FIRST);
 
     assertThat(onNodeWith(SECOND, isProgram).conflicts(kept).get().orElseThrow())
-        .contains("mycelium.conf", "fit", "retry it")
+        .contains("mycelium.conf", "fit", "job retry")
         .doesNotContain("second");
     assertThat(onNodeWith(Map.of(), isProgram).conflicts(kept).get()).isPresent();
     assertThat(onNodeWith(FIRST, isProgram).conflicts(kept).get()).isEmpty();

@@ -156,7 +156,7 @@ record MixedResults(JournalReader journal, JobComparisons comparisons) {
   private static String releasesOf(Recipe recipe) {
     return Stream.concat(
             Stream.of(recipe.component() + "@" + recipe.version()),
-            Stream.ofNullable(recipe.baseline())
+            Optional.ofNullable(recipe.baseline()).stream()
                 .flatMap(baseline -> baseline.dependencies().stream())
                 .map(NetworkTask.Need::toString))
         .collect(Collectors.joining(" with "));
