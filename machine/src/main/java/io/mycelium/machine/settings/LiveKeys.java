@@ -96,7 +96,8 @@ public final class LiveKeys {
    * @param started all settings of the node, which resolve the file's substitutions
    */
   public static Set<String> setIn(Path file, String node, Config started) {
-    Config own = MemberSettings.forNode(node, SettingsFile.parse(file).resolveWith(started));
+    Config own =
+        MemberSettings.forNode(node, OperatorFile.resolved(SettingsFile.parse(file), started));
     Set<String> keys = new HashSet<>();
     if (own.root().get("mycelium") instanceof ConfigObject all) {
       leaves(all).forEach(keys::add);

@@ -47,7 +47,7 @@ public record MemberSettings(
             "mycelium.persistence.snapshot-store");
     Config set = OperatorFile.parse(operator);
     Config defaults = advertised().withFallback(memory(set)).withFallback(ConfigFactory.load());
-    KnownSettings.require(set.resolveWith(set.withFallback(defaults).resolve()));
+    KnownSettings.require(OperatorFile.resolved(set, set.withFallback(defaults).resolve()));
     return ConfigFactory.parseMap(own)
         .withFallback(listening())
         .withFallback(
@@ -70,8 +70,8 @@ public record MemberSettings(
             .map(fleet -> fleet.nodeNames().size())
             .orElse(1);
     Config resolved =
-        set.resolveWith(
-            set.withFallback(advertised()).withFallback(ConfigFactory.load()).resolve());
+        OperatorFile.resolved(
+            set, set.withFallback(advertised()).withFallback(ConfigFactory.load()).resolve());
     return MemoryDefaults.ofProcess(nodes, forNode(name, resolved));
   }
 

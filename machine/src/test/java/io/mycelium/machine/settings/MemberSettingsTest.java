@@ -47,6 +47,15 @@ final class MemberSettingsTest {
   }
 
   @Test
+  void value_thatAnOptionalSubstitutionMayOverride_isRead() throws IOException {
+    String twice = "mycelium.data-plane.transport = tls\nmycelium.data-plane.transport = ${?%s}";
+
+    assertThat(transport(twice.formatted("MYCELIUM_NOT_SET"))).isEqualTo("tls");
+    assertThat(OperatorFile.readSet(folder.resolve("mycelium.conf")).entrySet()).hasSize(1);
+    assertThat(transport(twice.formatted("mycelium.profile"))).isEqualTo("local");
+  }
+
+  @Test
   void profile_decidesWhatGoesAroundTheDataPlane_untilTheOperatorDoes() throws IOException {
     assertThat(transport("")).isEqualTo("ticket");
     assertThat(transport("mycelium.profile = lan")).isEqualTo("tls");
