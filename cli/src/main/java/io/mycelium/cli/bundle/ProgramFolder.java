@@ -180,7 +180,8 @@ public record ProgramFolder(
       List<String> signed =
           ShellErrors.areIgnored(field, ignoresErrors)
               ? command
-              : new ShellErrors(field, content, inImage.isEmpty()).strict(command);
+              : new ShellErrors(field, new FolderScripts(content, inImage.isEmpty()))
+                  .strict(command);
       operations.put(
           each.getKey(),
           new Program.Operation(signed, health(field, command, env, folder, content), spec));

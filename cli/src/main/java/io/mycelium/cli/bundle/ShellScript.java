@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a POSIX shell script far enough to find its pipelines and its commands. It reports no
- * syntax errors, and does not look into the strings of {@code eval} and {@code trap}.
+ * Reads a POSIX shell script far enough to find its pipes and commands. It reports no syntax
+ * errors, and does not look into the strings of {@code eval} and {@code trap}.
  */
 final class ShellScript {
   private static final int MAX_DEPTH = 200;
@@ -18,7 +18,7 @@ final class ShellScript {
   private static final String WORD_ENDS = " \t\n;&|()<>";
   private static final Pattern BLANKS = Pattern.compile("(?:[ \t]|\\\\\n)*+(?:#[^\n]*+)?");
   private static final Pattern OPERATOR =
-      Pattern.compile("\\|\\||&&|;[;&]|<<[-<]?|>[|&>]|<[&>]|[\n;&|()<>]");
+      Pattern.compile("\\|[|&]|&&|&>>?|;[;&]|<<[-<]?|>[|&>]|<[&>]|[\n;&|()<>]");
   private static final Pattern NO_PROGRAM = Pattern.compile("(?s)\\w+=.*|exec|fi|done|\\}");
   private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"[^\"]*+\"");
   private static final Set<String> LIST_ENDS = Set.of(END, ")", ";;", ";&");
@@ -32,8 +32,10 @@ final class ShellScript {
    * The pipes and the simple commands of a script.
    *
    * @param pipeLines the line of each pipe, counted from 1
+   * @param unwatched the commands beside the script that have no {@code ||}, and for which it uses
+   *     neither {@code $!} nor {@code wait} with an argument
    */
-  record Findings(List<Integer> pipeLines, List<Command> commands) {
+  record Findings(List<Integer> pipeLines, List<Command> commands, List<Background> unwatched) {
     /** The argument of each {@code .} or {@code source} command. */
     List<String> included() {
       return commands.stream()
@@ -52,6 +54,13 @@ final class ShellScript {
    */
   record Command(int line, List<String> words, boolean needsErrexit) {}
 
+  /**
+   * A command that runs beside the script.
+   *
+   * @param operator {@code &}, or {@code <} or {@code >} for a process substitution
+   */
+  record Background(int line, String operator) {}
+
   private record HereDocument(String delimiter, boolean stripsTabs, boolean expands) {}
 
   private final String text;
@@ -61,6 +70,9 @@ final class ShellScript {
   private int line;
   private int depth;
   private int substitutions;
+
+  /** The number of {@code ||} so far. */
+  private int alternatives;
 
   private ShellScript(String text, int line, int depth, Findings found) {
     this.text = text;
@@ -72,7 +84,7 @@ final class ShellScript {
 
   /** Reads a script; throws {@link IllegalArgumentException} if it nests too deeply. */
   static Findings read(String text) {
-    Findings found = new Findings(new ArrayList<>(), new ArrayList<>());
+    Findings found = new Findings(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     new ShellScript(text, 1, 0, found).all();
     return found;
   }
@@ -89,14 +101,24 @@ final class ShellScript {
     boolean isFirst = true;
     List<String> words = new ArrayList<>();
     String before = "";
+    int earlierAlternatives = alternatives;
     String token = next();
     while (!LIST_ENDS.contains(token) && !(isFirst && token.equals("esac"))) {
+      if (token.equals("||")) {
+        alternatives++;
+      } else if (token.equals("&") && alternatives == earlierAlternatives) {
+        found.unwatched().add(new Background(line, token));
+      } else if (token.equals("&") || token.equals(";") || (token.equals("\n") && !isFirst)) {
+        earlierAlternatives = alternatives;
+      } else if (words.equals(List.of("wait")) && token.matches("(?s)[-%$\"`].*")) {
+        found.unwatched().removeIf(each -> each.operator().equals("&"));
+      }
       if (token.equals("|")) {
         found.pipeLines().add(line);
         before = token;
         words = new ArrayList<>();
       } else if (token.equals("(")) {
-        var _ = commands();
+        parenthesized(words.isEmpty() || words.getFirst().equals("[[") ? "" : words.getLast());
       } else if (isFirst && token.equals("case")) {
         branches();
       } else if (SEPARATORS.contains(token) || (isFirst && BEFORE_COMMAND.contains(token))) {
@@ -115,6 +137,28 @@ final class ShellScript {
     }
     depth--;
     return token;
+  }
+
+  /** Reads the rest of a subshell, an arithmetic command, or a process substitution. */
+  private void parenthesized(String before) {
+    Background start = new Background(line, before);
+    boolean isArithmetic = text.startsWith("(", at);
+    int earlierAlternatives = alternatives;
+    int earlierCommands = found.commands().size();
+    int earlierUnwatched = found.unwatched().size();
+    var _ = commands();
+    if (before.matches("[<>]")) {
+      boolean onlyPrints =
+          found.commands().subList(earlierCommands, found.commands().size()).stream()
+              .allMatch(command -> command.words().getFirst().matches("echo|printf"));
+      if (alternatives == earlierAlternatives && !onlyPrints) {
+        found.unwatched().add(start);
+      }
+    } else if (isArithmetic) {
+      while (found.unwatched().size() > earlierUnwatched) {
+        found.unwatched().removeLast();
+      }
+    }
   }
 
   /** Reads the rest of a {@code case}, in whose patterns a bar separates alternatives. */
@@ -157,7 +201,7 @@ final class ShellScript {
     while (operator.equals("\n") && !pending.isEmpty()) {
       body(pending.remove());
     }
-    return operator;
+    return operator.equals("|&") ? "|" : operator;
   }
 
   private String word() {
@@ -186,6 +230,10 @@ final class ShellScript {
   private void until(String ends, boolean isQuoted) {
     descend();
     while (at < text.length() && ends.indexOf(text.charAt(at)) < 0) {
+      if ((text.startsWith("$!", at) || text.startsWith("${!}", at))
+          && !found.unwatched().isEmpty()) {
+        found.unwatched().removeLast();
+      }
       if (text.startsWith("$((", at)) {
         advance(1);
         parentheses();

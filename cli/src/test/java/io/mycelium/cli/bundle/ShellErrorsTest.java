@@ -209,6 +209,51 @@ final class ShellErrorsTest {
     assertThat(statusOf("", "command: [bash, a]")).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '~',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          cat <(false)                    ~ kill $$   ~ cat <(false || kill $$)
+          while read x; do :; done < <(false | :) ~ kill $$ ~ while read x; do :; done < <(false | : || kill $$)
+          : > >(false)                    ~ a pipe    ~ : | false
+          false & wait                    ~ wait $pid ~ false & pid=$!; wait $pid
+          : || :; { false; } &            ~ wait $pid ~ { false; } & pid=$!; wait $pid
+          for i in 1 2; do false & done   ~ wait $pid ~ for i in 1 2; do false & pid=$!; done; wait $pid
+          cat <(false); : & wait $!       ~ kill $$   ~ cat <(false || kill $$); : & wait $!
+          """)
+  void failure_besideTheScript_isRefused_andTheRemedyWorks(
+      String script, String advice, String remedy) throws Exception {
+    script("a", "\n" + script);
+    assertThatThrownBy(() -> signed("", "command: [bash, a]"))
+        .hasMessageContainingAll("line 2 of a,", advice, "|| true");
+    assertThat(statusOf("", "command: [bash, a], shell-errors: ignore")).isZero();
+
+    script("a", remedy);
+    assertThat(statusOf("", "command: [bash, a]")).isNotZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "false || true &",
+        "false ||\ntrue & wait",
+        "cat <(false || true) <(echo a)",
+        ": &>/dev/null; : &>>log; : 2>&1 |& cat",
+        "(( 3 & 1 )); for ((i = 0; i <(1); i++)); do :; done",
+        ": & : & wait -n; wait -n",
+        ": & for job in $(jobs -p); do wait \"$job\"; done",
+        ": & pids+=(\"${!}\")",
+        "echo 'a & <(b)' \"a & <(b)\" # a &",
+        "case a in a) : ;& b) : ;;& esac"
+      })
+  void script_thatWatchesWhatRunsBesideIt_isAccepted(String script) throws Exception {
+    script("a", script);
+
+    assertThat(statusOf("", "command: [bash, a]")).isZero();
+  }
+
   @Test
   void mode_ofTheFile_appliesUnlessTheOperationHasOne() throws IOException {
     String ignore = "shell-errors: ignore";
