@@ -28,6 +28,10 @@ import java.util.stream.Stream;
 record FileGlob(Path base, List<String> names) {
   private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
 
+  /** A list of names in braces, in a part without wildcards. A list of extensions is none. */
+  private static final Pattern NAMES =
+      Pattern.compile("(?<![^/])[^/*?.{]*\\{([^/*?\\[\\]{}]+)}(?=[^/*?]*(?:/|$))");
+
   /**
    * Finds the files in the order of their names. Hidden ones need a dot in the glob, as in a shell.
    */
@@ -61,7 +65,28 @@ record FileGlob(Path base, List<String> names) {
           "--each '%s' matches more than %d files, which is the limit; split them into several jobs"
               .formatted(glob, JobsApi.MAX_FILES));
     }
+    requireListed(glob, glob.substring(cut), names);
     return new FileGlob(base, names);
+  }
+
+  /** Refuses a name in braces that has no file, as a shell's command would fail for it. */
+  private static void requireListed(String glob, String pattern, List<String> names) {
+    for (Matcher list = NAMES.matcher(pattern); list.find(); ) {
+      for (String name : list.group(1).split(",", -1)) {
+        PathMatcher one =
+            matcher(pattern.substring(0, list.start(1)) + name + pattern.substring(list.end(1)));
+        if (names.stream().map(Path::of).noneMatch(one::matches)) {
+          throw new RefusedException(
+              "--each '%s' matches no file for '%s'; correct that name, or take it out of the braces"
+                  .formatted(glob, name));
+        }
+      }
+    }
+  }
+
+  private static PathMatcher matcher(String pattern) {
+    // In a shell, "**/" also matches no folder at all.
+    return FileSystems.getDefault().getPathMatcher("glob:" + pattern.replace("**/", "{**/,}"));
   }
 
   /**
@@ -101,9 +126,7 @@ record FileGlob(Path base, List<String> names) {
   }
 
   private static List<String> find(Path base, String pattern) throws IOException {
-    // In a shell, "**/" also matches no folder at all.
-    PathMatcher matcher =
-        base.getFileSystem().getPathMatcher("glob:" + pattern.replace("**/", "{**/,}"));
+    PathMatcher matcher = matcher(pattern);
     int depth = pattern.contains("**") ? Integer.MAX_VALUE : pattern.split("/", -1).length;
     int lastPart = pattern.lastIndexOf('/') + 1;
     Predicate<Path> shown = visible(pattern);

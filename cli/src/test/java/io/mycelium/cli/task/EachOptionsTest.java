@@ -41,6 +41,20 @@ final class EachOptionsTest {
   }
 
   @Test
+  void glob_thatListsANameWithoutFiles_isRefused(@TempDir Path folder) throws IOException {
+    for (String sample : List.of("s1", "s2")) {
+      Files.createFile(Files.createDirectories(folder.resolve(sample)).resolve("r.fq"));
+    }
+
+    for (String glob : List.of("/{s1,s9}/r.fq", "/s{1,9}/*", "/{s1,s2}/{r,s9}.fq")) {
+      assertThatThrownBy(() -> FileGlob.of(folder + glob)).hasMessageMatching(".* for 's?9';.*");
+    }
+    for (String glob : List.of("/{s1,s2}/r.fq", "/*/*.{fq,fastq}", "/*/r.{fq,fastq}")) {
+      assertThat(FileGlob.of(folder + glob).names()).containsExactly("s1/r.fq", "s2/r.fq");
+    }
+  }
+
+  @Test
   void glob_thatMatchesASecret_isRefused_andAnIgnoreFileLeavesOutOnlySecrets(@TempDir Path folder)
       throws IOException {
     Files.createFile(folder.resolve("a.txt"));
