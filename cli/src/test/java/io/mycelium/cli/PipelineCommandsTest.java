@@ -145,10 +145,12 @@ final class PipelineCommandsTest {
         .contains("Run r succeeded")
         .doesNotContain("already");
     addSteps();
+    assertThat(run("pipelines run TEMP/p.yaml --id r").said()).contains("Task r had already ended");
     answers.put("/v1/releases", items(resource("genome@0.1.1", Map.of("state", "published"))));
 
-    assertThat(run("pipelines run TEMP/p.yaml --id r").said())
-        .contains("Task r had already ended", "Made by genome@0.1.0; 0.1.1 is newer.");
+    ScriptedNode.Ran outdated = run("pipelines run TEMP/p.yaml --id r");
+    assertThat(outdated.code()).isOne();
+    assertThat(outdated.said()).contains("genome@0.1.0; 0.1.1 is newer", "another --id");
     assertThat(run("pipelines run TEMP/p.yaml --id a/b").said()).contains("a/b");
     answers.put("/v1/tasks/r", resource("r", Map.of("state", "succeeded", "content", "erased")));
     assertThat(run("pipelines run TEMP/p.yaml --id r").said()).contains("was erased");

@@ -7,14 +7,17 @@ import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
+import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import io.mycelium.runtime.FailureCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Finds the task or job that a command's id or name repeats, so that it does not pass as new. */
 final class EarlierWork {
@@ -45,6 +48,29 @@ final class EarlierWork {
       return Optional.of("was erased");
     }
     return isArchived(task) ? Optional.of("is " + task.reason()) : Optional.empty();
+  }
+
+  /** Why a new task would not run these releases as this one did, if it has succeeded. */
+  static Optional<String> whyOutdated(
+      FleetClient fleet, Task task, List<String> releases, String range) {
+    return releases.stream()
+        .filter(release -> task.hasSucceeded() && !release.isEmpty())
+        .flatMap(
+            release -> {
+              ResultVersions made = ResultVersions.of(List.of(release), fleet, range);
+              return made.isOutdated()
+                  ? Stream.of("has the result of " + made.text())
+                  : changedSettings(fleet, task, release.split("@", 2)[0])
+                      .map("is older than a change of the setting %s"::formatted);
+            })
+        .findFirst();
+  }
+
+  private static Stream<String> changedSettings(FleetClient fleet, Task task, String component) {
+    return find(() -> fleet.config().history(component + ":")).orElse(List.of()).stream()
+        .filter(
+            change -> change.time().isAfter(task.facts(TaskStatusFacts.Origin.class).submitted()))
+        .map(SettingChangeFacts::key);
   }
 
   static boolean isErased(Task task) {

@@ -107,7 +107,7 @@ public final class RunCommand extends FleetCommand {
     Task ended = run(client, task);
     ResultVersions made = ResultVersions.of(ended, tasks, versions);
     if (earlier.isPresent()) {
-      requireCurrent(ended, made);
+      requireCurrent(tasks, ended);
       note(earlier.get());
     }
     boolean succeeded = ended.hasSucceeded();
@@ -150,16 +150,12 @@ public final class RunCommand extends FleetCommand {
     return new Task(waiting.await(client, shared, Unfinished.task(shared, fleet, folder), err()));
   }
 
-  /**
-   * Refuses the result of an earlier task if it is gone, or a new task would run another version.
-   */
-  private void requireCurrent(Task task, ResultVersions made) {
+  /** Refuses the result of an earlier task if it is gone or outdated. */
+  private void requireCurrent(FleetClient tasks, Task task) {
+    List<String> releases = List.of(ResultVersions.release(task));
     Optional<String> why =
         EarlierWork.whyGone(task)
-            .or(
-                () ->
-                    Optional.of("has the result of " + made.text())
-                        .filter(_ -> made.isOutdated() && task.hasSucceeded()));
+            .or(() -> EarlierWork.whyOutdated(tasks, task, releases, versions));
     if (why.isPresent()) {
       throw new RefusedException(
           "task %s already exists, and %s\nFor a new run, give another --id.\nFor what is kept of the earlier one: mycelium describe task %s%s"

@@ -35,17 +35,19 @@ public record RunReleases(FleetClient client) {
     }
   }
 
-  /** The notices for a run of this id, if there is one. Refuses one whose outputs are gone. */
+  /** The notices for a run of this id, if there is one. Refuses a lost or outdated result. */
   public List<String> ofEarlier(TaskId run) {
     Task task = EarlierWork.find(() -> client.await(run, Duration.ZERO)).orElse(null);
     if (task == null) {
       return List.of();
     }
-    Optional<String> gone = EarlierWork.whyGone(task);
-    if (gone.isPresent()) {
+    Optional<String> why =
+        EarlierWork.whyGone(task)
+            .or(() -> EarlierWork.whyOutdated(client, task, releasesOf(run), "*"));
+    if (why.isPresent()) {
       throw new RefusedException(
           "task %s already exists, and %s; for a new run, give another --id"
-              .formatted(run, gone.get()));
+              .formatted(run, why.get()));
     }
     List<String> notices = new ArrayList<>(List.of(EarlierWork.notice(task)));
     releasesOf(run).stream()

@@ -10,6 +10,7 @@ import io.mycelium.testbed.support.Guide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -48,9 +49,14 @@ final class PipelineLoopEndToEnd {
     assertThat(verbs.done(words(run + " --id edit"))).contains("edited@0.1.0 is published");
     assertThat(verbs.done(words(run + " --id edit"))).contains("is unchanged", "had already ended");
     assertThat(verbs.refused(words(run + " --id edit --set a.n=1"))).contains("edit");
+    verbs.done(words("run edited main --id single"));
+    verbs.done(words("config set edited:mode other"));
+    for (String again : List.of(run + " --id edit", "run edited main --id single")) {
+      assertThat(verbs.refused(words(again))).contains("the setting edited:mode", "another --id");
+    }
 
     program("edited", "echo two");
-    assertThat(verbs.refused(words(run + " --id edit"))).contains("instead of edited@0.1.1");
+    assertThat(verbs.refused(words(run + " --id edit"))).contains("edited@0.1.0; 0.1.1 is newer");
     assertThat(verbs.done(words(run))).contains("a: 1 ran");
     assertThat(work.resolve("edited-out/stdout")).hasContent("two");
 
