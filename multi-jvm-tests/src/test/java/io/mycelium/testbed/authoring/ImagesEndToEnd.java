@@ -98,7 +98,7 @@ mycelium run debian serve --on worker-1 --id root --timeout 120 ||
         """
         image: docker-archive:../saved.tar
         operations:
-          main: {command: [sh, -c, 'mkdir /new && rm /bin/ls && (sleep 0.2; echo late >$MYCELIUM_OUTPUTS/x) &']}
+          main: {command: [sh, -c, 'mkdir /new && rm /bin/ls && (sleep 0.2; echo late >$MYCELIUM_OUTPUTS/x) || true &']}
           stay: {command: [sleep, 601]}""");
     assertThat(
             done(
