@@ -43,7 +43,7 @@ final class ReleasedClientsEndToEnd {
         """
         ln -s "$('%1$s/compatibility/build-release' %2$s)" installed
         mkdir released
-        git -C '%1$s' archive %2$s docs/operating clients/python | tar -x -C released
+        git -C '%1$s' archive %2$s docs/operating clients/python 'compatibility/*/api/python.txt' | tar -x -C released
         """
             .formatted(fleet.projectHome(), RELEASE_COMMIT));
     // The release's command line refuses a newer fleet's directory, so it logs in and names keys.
@@ -68,7 +68,7 @@ final class ReleasedClientsEndToEnd {
         """
         mycelium release install-bundled pipelines
         mycelium keys generate author
-        for name in line-count books probe; do mycelium release delegate $name author.pub; done
+        for name in line-count excerpt books probe; do mycelium release delegate $name author.pub; done
         """);
   }
 
