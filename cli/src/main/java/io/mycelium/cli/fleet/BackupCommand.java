@@ -94,7 +94,7 @@ public final class BackupCommand extends FleetCommand {
       if (noFiles) {
         components.leaveOutStoredFiles();
       }
-      boolean shared = Machine.of(fleet.data()).isPresent();
+      boolean shared = mayLackBundles(directory);
       List<String> missing = new ArrayList<>();
       if (shared && Files.notExists(target)) {
         var _ = fetchBundles(directory, missing);
@@ -212,6 +212,11 @@ public final class BackupCommand extends FleetCommand {
               .formatted(file));
     }
     return code;
+  }
+
+  /** Whether other machines take publications too, which none does with the embedded journal. */
+  static boolean mayLackBundles(FleetDirectory directory) {
+    return Machine.of(directory.root()).filter(machine -> !machine.embedded()).isPresent();
   }
 
   private int fetchBundles(FleetDirectory directory, List<String> missing) {

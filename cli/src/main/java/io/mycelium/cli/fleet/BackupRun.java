@@ -9,7 +9,6 @@ import io.mycelium.machine.backup.BackupSchedule;
 import io.mycelium.machine.backup.ScheduledBackup;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
-import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.ServedJournal;
 import io.mycelium.machine.warden.WardenClient;
@@ -98,8 +97,7 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
 
   private List<String> fetchBundles(Consumer<String> status) {
     List<String> missing = new ArrayList<>();
-    // With the embedded journal, this is the only machine that takes publications.
-    if (Machine.of(fleet.root()).filter(machine -> !machine.embedded()).isPresent()) {
+    if (BackupCommand.mayLackBundles(fleet)) {
       var _ = BackupCommand.fetchBundles(fleet, status, missing);
     }
     return missing;
