@@ -38,7 +38,7 @@ final class PipelineReportsEndToEnd {
         stamp: {command: [sh, -c, 'echo "$MYCELIUM_TASK $MYCELIUM_SETTING_MODE" >$MYCELIUM_OUTPUTS/stamp']}
         many: {command: [bash, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
         list: {command: [bash, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
-        leave: {command: [sh, -c, 'mkfifo $TMPDIR/p; cat <>$TMPDIR/p >&2 &']}
+        leave: {command: [sh, -c, 'mkfifo $TMPDIR/p; cat <>$TMPDIR/p >&2 &'], shell-errors: ignore}
         rows: {command: [sh, -c, 'seq $(cat $MYCELIUM_INPUTS/*); echo done >$MYCELIUM_OUTPUTS/log']}
       """;
 

@@ -143,8 +143,9 @@ final class PipelinesEndToEnd {
       write(name + "/main.sh", "exit 1");
       publish(name, fields);
       fleet.nodeOfId(facts(run).path("node").asText()).kill();
+      // A request to an entity of the dead node may time out.
+      fleet.heal();
       if (seed % 2 == 0) {
-        fleet.heal();
         done("task cancel " + run);
         Waiting.awaitTrue(
             "the end of all its tasks",
@@ -162,7 +163,6 @@ final class PipelinesEndToEnd {
             .isEqualTo(pipeline.evaluate(expected));
         assertThat(results(name)).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(tasksOf(name)).as("no twin").hasSameSizeAs(expected);
-        fleet.heal();
       }
     }
   }
