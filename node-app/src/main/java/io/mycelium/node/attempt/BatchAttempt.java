@@ -13,6 +13,7 @@ import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
@@ -367,6 +368,11 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
   @Override
   public void log(String line) {
     results.log(number(), line);
+  }
+
+  @Override
+  public void had(HiddenInput hiddenInput) {
+    task.had(hiddenInput);
   }
 
   @Override

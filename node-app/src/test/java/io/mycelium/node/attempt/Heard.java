@@ -2,6 +2,7 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.runtime.HiddenInput;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -9,9 +10,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Heard implements SlotTasks.Listener {
   final CompletableFuture<String> end = new CompletableFuture<>();
   final List<AttemptFiles> stored = new CopyOnWriteArrayList<>();
+  final List<HiddenInput> hiddenInputs = new CopyOnWriteArrayList<>();
   volatile String message = "";
   volatile boolean outOfRoom;
   volatile byte[] result = new byte[0];
+
+  @Override
+  public void had(HiddenInput hiddenInput) {
+    hiddenInputs.add(hiddenInput);
+  }
 
   @Override
   public void outOfRoom() {
