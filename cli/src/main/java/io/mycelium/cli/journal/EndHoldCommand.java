@@ -6,6 +6,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.OldestVersion;
 import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.util.Map;
@@ -24,6 +25,9 @@ public final class EndHoldCommand extends FleetCommand {
     try (FleetStore store = FleetStore.open(here.root())) {
       wasHeld = new RestoreHold(store.records()).end();
       store.reader().awaitDurable();
+      here.markHeld(false);
+      // A running node may have raised the layout at the same moment.
+      new OldestVersion(here, store.records()).follow();
     } catch (JournalUnavailableException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

@@ -189,6 +189,24 @@ final class MigrationFaultsTest {
   }
 
   @Test
+  void heldJournal_takesAppends_andStaysClosedToOlderVersionsThroughMigrations() {
+    try (FleetStore store = FleetStore.open(root)) {
+      new RestoreHold(store.records()).begin();
+    }
+    fleet.markHeld(true);
+
+    migrate(first);
+    write(first, "held");
+    assertThat(root.resolve("fleet.json")).content().contains("\"layout\":1,");
+    try (JournalStore store = PostgresServer.open(first)) {
+      assertThat(store.records().get("journal", "move")).contains(RestoreHold.COMMAND);
+    }
+
+    migrate("embedded");
+    assertThat(root.resolve("fleet.json")).content().contains("\"layout\":1001,");
+  }
+
+  @Test
   void storeThatIsOlderThanARestoredBackup_isHeld(@TempDir Path elsewhere) {
     migrate(first);
     write(first, "early");

@@ -130,6 +130,23 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void heldDirectory_hasALayoutThatOlderVersionsRefuse_andKeepsItsOwnForAfterTheHold(
+      @TempDir Path temp) {
+    Path target = temp.resolve("new");
+    Path file = target.resolve("fleet.json");
+    var _ = restored(found(temp), target);
+    FleetDirectory held = FleetDirectory.open(target).orElseThrow();
+    assertThat(file).content().contains("\"layout\":1001,");
+    assertThat(held.oldestVersion()).as("older workers may connect").hasToString("0.1.0");
+
+    held.setOldestVersion(Version.parse("0.4.0"));
+    assertThat(file).content().contains("\"layout\":1002,");
+
+    run(0, "journal", "end-hold", "--data", target.toString());
+    assertThat(file).content().contains("\"layout\":2,");
+  }
+
+  @Test
   void backups_haveTheStoredFilesByDefault_andExitWithOneIfTheyLackAny(@TempDir Path temp)
       throws IOException {
     FleetDirectory fleet = found(temp);

@@ -160,6 +160,7 @@ public final class FleetRestore {
             .filter(each -> each.fleet().equals(contents.fleet()))
             .orElseThrow(
                 () -> new WardenException("it does not belong to fleet " + contents.fleet()));
+    fleet.markHeld(true);
     // Each key and certificate is read once, so that a damaged one is found now.
     int nodes = fleet.nodeIds().size();
     for (String node : fleet.nodeNames()) {

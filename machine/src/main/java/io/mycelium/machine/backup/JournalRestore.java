@@ -40,6 +40,7 @@ public final class JournalRestore {
       }
     }
     journal.write(FleetStore.connectionFile(fleet));
+    fleet.markHeld(false);
     Files.delete(JournalFiles.retire(fleet.journal()));
   }
 
@@ -118,6 +119,7 @@ public final class JournalRestore {
     fleet.setOldestVersion(VersionGate.FIRST);
     PrivateFiles.createDirectories(fleet.journal());
     journal.write(FleetStore.connectionFile(fleet));
+    fleet.markHeld(false);
     Files.deleteIfExists(JournalSetup.restoreMarker(fleet));
   }
 

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,9 @@ public final class FleetDirectory {
    */
   private static final List<Version> LAYOUTS =
       List.of(Version.parse("0.1.0"), Version.parse("0.4.0"), Version.parse("0.5.0"));
+
+  /** Is added to the stored layout by {@link #markHeld}. */
+  private static final int HELD = 1000;
 
   /**
    * The operator's settings for all nodes of a fleet: HOCON, with the keys of {@code
@@ -137,7 +141,7 @@ public final class FleetDirectory {
   /** Opens the fleet in a directory; refuses a newer layout. */
   public static Optional<FleetDirectory> open(Path root) {
     Optional<Fleet> fleet = PrivateFiles.read(root.resolve("fleet.json"), Fleet.class);
-    if (fleet.isPresent() && fleet.get().layout() > LAYOUTS.size()) {
+    if (fleet.isPresent() && fleet.get().layout() % HELD > LAYOUTS.size()) {
       throw new WardenException(
           "%s has layout %d, this program reads up to %d; use the program that wrote it"
               .formatted(root, fleet.get().layout(), LAYOUTS.size()));
@@ -147,7 +151,11 @@ public final class FleetDirectory {
 
   /** The oldest version of the program that opens this directory. Reads the file again. */
   public Version oldestVersion() {
-    return LAYOUTS.get(Math.max(LAYOUT, open(root).orElse(this).fleet.layout()) - 1);
+    return LAYOUTS.get(Math.max(LAYOUT, storedLayout() % HELD) - 1);
+  }
+
+  private int storedLayout() {
+    return open(root).orElse(this).fleet.layout();
   }
 
   /** The oldest version that would open a directory after {@link #setOldestVersion}. */
@@ -160,13 +168,27 @@ public final class FleetDirectory {
 
   /** Sets the layout that programs before this version refuse. */
   public void setOldestVersion(Version needed) {
+    int layout = LAYOUTS.indexOf(oldestVersionFor(needed)) + 1;
+    changeLayout(stored -> stored - stored % HELD + layout);
+  }
+
+  /**
+   * Marks whether the embedded journal is held after a restore. Versions before 0.5.0 would ignore
+   * the hold, and take the mark for a newer layout.
+   */
+  public void markHeld(boolean held) {
+    changeLayout(stored -> stored % HELD + (held ? HELD : 0));
+  }
+
+  private void changeLayout(IntUnaryOperator change) {
     Path file = root.resolve("fleet.json");
-    Fleet next = new Fleet(LAYOUTS.indexOf(oldestVersionFor(needed)) + 1, fleet());
-    byte[] text = Json.write(next).getBytes(StandardCharsets.UTF_8);
     // Each process has one draft, which its threads must not share.
     synchronized (FleetDirectory.class) {
       try {
-        if (!oldestVersion().equals(oldestVersionFor(needed))) {
+        int stored = storedLayout();
+        Fleet next = new Fleet(change.applyAsInt(stored), fleet());
+        if (next.layout() != stored) {
+          byte[] text = Json.write(next).getBytes(StandardCharsets.UTF_8);
           AtomicFile.replaceShared(
               file, draft -> DurableFile.create(draft, text, DurableFile.OWNER_ONLY));
           DurableFile.force(root);

@@ -10,6 +10,7 @@ import io.mycelium.persistence.StoredRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -54,27 +55,35 @@ public final class JournalLoss {
   }
 
   /**
-   * Whether the store that a machine accepts has lost events for which it was never held. One that
-   * was filled from a backup or by a migration lists no member until that has started on it.
+   * Whether the store that a machine accepts has lost events for which it was never held. A hold
+   * covers the events that were seen before it began: had they been lost later, its record would be
+   * lost too. Without a guard, the roster decides: a store that was filled from a backup or by a
+   * migration lists no member until that has started on it.
    *
    * @param guard the store's, if it can tell whether it has an event
    */
   public static boolean isRolledBack(
       FleetDirectory machine, SharedRecords records, @Nullable RollbackGuard guard) {
-    boolean listed = RecordCopies.listsMember(records, machine.nodeIds().values());
-    RollbackGuard.Mark newest =
+    List<Path> files =
         machine.nodeNames().stream()
-            .map(name -> seen(new NodeFolders(machine.node(name)).seenEvent()))
+            .map(name -> new NodeFolders(machine.node(name)).seenEvent())
+            .toList();
+    RollbackGuard.Mark newest =
+        files.stream()
+            .map(JournalLoss::seen)
             .max(Comparator.comparingLong(RollbackGuard.Mark::index))
             .orElse(RollbackGuard.Mark.START);
     if (refusal(records).isPresent()) {
       return true;
     }
     if (guard == null || newest.equals(RollbackGuard.Mark.START)) {
-      return listed && JournalSetup.hasRun(machine);
+      return RecordCopies.listsMember(records, machine.nodeIds().values())
+          && JournalSetup.hasRun(machine);
     }
     guard.demand(newest);
-    return !guard.advance() && (listed || records.all(RestoreHold.KIND).isEmpty());
+    long heldMs = new RestoreHold(records).began().map(Instant::toEpochMilli).orElse(0L);
+    return !guard.advance()
+        && files.stream().anyMatch(file -> file.toFile().lastModified() >= heldMs);
   }
 
   /** Holds a store that lacks the last event of a restored directory's journal; true if so. */

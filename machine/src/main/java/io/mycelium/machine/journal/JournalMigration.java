@@ -213,6 +213,7 @@ public final class JournalMigration {
   private void switchTo(JournalLocation target) {
     forgetRoster();
     target.write(FleetStore.connectionFile(fleet));
+    fleet.markHeld(false);
   }
 
   /** The copy lists no member yet, which a node with its old roster takes for a restore. */
@@ -235,6 +236,7 @@ public final class JournalMigration {
       left.requireOnlyMember();
       FileTree.delete(scratch);
       String copied = left.leave(EMBEDDED, () -> copyInto(scratch, source), () -> {});
+      fleet.markHeld(new RestoreHold(source.records()).isHeld());
       JournalFiles.move(scratch, fleet.journal());
       Machine.of(fleet.root()).ifPresent(machine -> machine.withEmbedded(true).write(fleet.root()));
       forgetRoster();

@@ -29,6 +29,18 @@ public record JournalMove(String attempt, String to, String by, boolean done, lo
   private static final long NOT_COPIED = -1;
   private static final JournalMove NONE = new JournalMove("", "", "", false, 0);
 
+  /** Stands in {@code by} for a journal that stays, but is held. */
+  private static final String HOLD = "hold";
+
+  /**
+   * The stored text of that state, which must not change. Version 0.4.0 takes it for a store that
+   * was given up, so its members halt and don't start. Since the text is not as {@link Json} writes
+   * it, that version can't replace it, and PostgreSQL, which looks for {@code "done":true}, still
+   * takes appends.
+   */
+  private static final String HELD =
+      "{\"attempt\": \"%s\", \"done\": true, \"head\": -1, \"to\": \"a hold after a restore (upgrade this machine, or run 'mycelium journal end-hold' with a newer version, and ignore the rest of this message)\"}";
+
   /** Why no node may run on this store, if its journal is moving or has moved. */
   public static Optional<String> refusal(SharedRecords records) {
     JournalMove move = read(records);
@@ -68,12 +80,41 @@ public record JournalMove(String attempt, String to, String by, boolean done, lo
     }
     JsonNode move =
         Json.readObject(text.getBytes(StandardCharsets.UTF_8), "the record of a migration");
+    String attempt = move.path("attempt").asText();
+    if (text.equals(HELD.formatted(attempt))) {
+      return new JournalMove(attempt, "", HOLD, false, 0);
+    }
     return new JournalMove(
-        move.path("attempt").asText(),
+        attempt,
         move.path("to").asText(),
         move.path("by").asText(),
         move.path("done").asBoolean(),
         move.path("head").asLong());
+  }
+
+  /**
+   * Closes a store to version 0.4.0 while it has a {@link RestoreHold}, and opens it afterwards.
+   */
+  static void followHold(SharedRecords records) {
+    while (true) {
+      JournalMove move = read(records);
+      JournalMove next = new JournalMove(UUID.randomUUID().toString(), "", stay(records), false, 0);
+      if (!move.to.isEmpty() || move.by.equals(next.by)) {
+        return;
+      }
+      var _ = records.swap(KIND, NAME, move.text(), next.text());
+    }
+  }
+
+  private static String stay(SharedRecords records) {
+    return new RestoreHold(records).isHeld() ? HOLD : "";
+  }
+
+  private String text() {
+    if (to.isEmpty() && by.equals(HOLD)) {
+      return HELD.formatted(attempt);
+    }
+    return equals(NONE) ? "" : Json.write(this);
   }
 
   /** Stores the start of a migration in place of this state, and returns it. */
@@ -92,14 +133,14 @@ public record JournalMove(String attempt, String to, String by, boolean done, lo
   }
 
   void callOff(SharedRecords records) {
-    var _ = change(records, "", "", false, 0);
+    var _ = change(records, "", stay(records), false, 0);
   }
 
   private JournalMove change(
       SharedRecords records, String target, String machine, boolean verified, long lastIndex) {
     JournalMove next =
         new JournalMove(UUID.randomUUID().toString(), target, machine, verified, lastIndex);
-    if (!records.swap(KIND, NAME, equals(NONE) ? "" : Json.write(this), Json.write(next))) {
+    if (!records.swap(KIND, NAME, text(), next.text())) {
       throw new WardenException(
           "another machine has run 'journal migrate' meanwhile; run it on one machine at a time");
     }

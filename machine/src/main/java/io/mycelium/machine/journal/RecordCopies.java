@@ -77,6 +77,7 @@ public final class RecordCopies {
     Stream.of(List.of(DEPARTED, OUTAGES, OldestVersion.KIND, RestoreHold.KIND), KEYS, UPLOADS)
         .flatMap(List::stream)
         .forEach(kind -> copy(source.all(kind), target, kind));
+    JournalMove.followHold(target);
   }
 
   /** The names of the members at the time of the last copy, by their ids, in a new map. */

@@ -5,13 +5,20 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.persistence.SharedRecords;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /**
  * The hold of a journal that has lost events. Its schedules, webhooks and tokens may have been
  * removed by those events, or may still be in use in the original fleet, so they wait until the
  * owner of a fleet directory ends the hold. It is a shared record, and so binds all members. Calls
  * block.
+ *
+ * <p>Older versions don't know that record. {@link JournalMove#followHold} keeps them off a held
+ * database, and {@link FleetDirectory#markHeld} off a held embedded journal.
  */
 public record RestoreHold(SharedRecords records) {
   /** The command that ends a hold. */
@@ -26,29 +33,37 @@ public record RestoreHold(SharedRecords records) {
   private static final String NAME = "hold";
   private static final String HELD = "held ";
 
-  /** Begins the hold. */
+  /** Begins the hold, or renews it. */
   public void begin() {
-    var _ = change(true);
+    // A record must not return to an earlier text.
+    String text = HELD + InstantSource.system().instant() + " " + UUID.randomUUID();
+    var _ = change(_ -> text);
   }
 
   /** Ends the hold; false if there was none. */
   public boolean end() {
-    return change(false);
+    return change(before -> before.replace(HELD, "ended "));
   }
 
   public boolean isHeld() {
     return records.get(KIND, NAME).startsWith(HELD);
   }
 
-  private boolean change(boolean held) {
+  /** When the last hold began, even if it has ended since. */
+  Optional<Instant> began() {
+    return Optional.of(records.get(KIND, NAME).split(" ", -1))
+        .filter(words -> words.length > 2)
+        .map(words -> Instant.parse(words[1]));
+  }
+
+  private boolean change(UnaryOperator<String> change) {
     while (true) {
       String before = records.get(KIND, NAME);
-      if (before.startsWith(HELD) == held) {
-        return false;
-      }
-      // A record must not return to an earlier text.
-      if (records.swap(KIND, NAME, before, (held ? HELD : "ended ") + UUID.randomUUID())) {
-        return true;
+      String next = change.apply(before);
+      if (next.equals(before) || records.swap(KIND, NAME, before, next)) {
+        // Also without a change, so that a repeated command completes an interrupted one.
+        JournalMove.followHold(records);
+        return !next.equals(before);
       }
     }
   }

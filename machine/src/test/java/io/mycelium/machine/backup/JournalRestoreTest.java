@@ -47,10 +47,12 @@ final class JournalRestoreTest {
         Files.writeString(Files.createDirectory(node.resolve("data")).resolve("volume"), "kept");
     CassandraSettings keyspace = CassandraServer.settings("cassandra://127.0.0.1:9042/restored");
     fleet.setOldestVersion(ProgramVersion.CURRENT);
+    fleet.markHeld(true);
 
     JournalRestore.accept(fleet, keyspace);
 
     assertThat(fleet.oldestVersion()).hasToString("0.1.0");
+    assertThat(root.resolve("fleet.json")).content().contains("\"layout\":1,");
     Path aside = ComponentArchives.list(node.resolve("before-restore")).getFirst();
     for (String name : lost) {
       assertThat(node.resolve(name)).doesNotExist();

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.persistence.MemoryRecords;
+import io.mycelium.persistence.RollbackGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,5 +42,51 @@ final class JournalLossTest {
     assertThat(JournalLoss.isRolledBack(fleet, copy, null)).as("a copy").isFalse();
     JournalLoss.announce(copy, 7);
     assertThat(JournalLoss.isRolledBack(fleet, copy, null)).isTrue();
+  }
+
+  @Test
+  void lostEvent_holdsAgain_onlyIfItWasSeenAfterTheLastHoldBegan(@TempDir Path root)
+      throws IOException {
+    SecureRandom random = new SecureRandom();
+    FleetDirectory fleet = FleetDirectory.openOrFound(root, InstantSource.system(), random);
+    fleet.admit("node-1", InstantSource.system(), random);
+    Path seen = Files.writeString(new NodeFolders(fleet.node("node-1")).seenEvent(), "99 ");
+    MemoryRecords store = new MemoryRecords();
+    String entry = "{\"id\": \"%s\"}".formatted(fleet.identity("node-1").nodeId());
+    assertThat(store.swap(RecordCopies.ROSTER, "node-1", "", entry)).isTrue();
+    assertThat(JournalLoss.isRolledBack(fleet, store, new EmptyStore())).isTrue();
+
+    RestoreHold hold = new RestoreHold(store);
+    hold.begin();
+    assertThat(hold.end()).isTrue();
+    Instant began = hold.began().orElseThrow();
+    Files.setLastModifiedTime(seen, FileTime.from(began.minusSeconds(5)));
+    assertThat(JournalLoss.isRolledBack(fleet, store, new EmptyStore())).as("late").isFalse();
+
+    Files.setLastModifiedTime(seen, FileTime.from(began.plusSeconds(5)));
+    assertThat(JournalLoss.isRolledBack(fleet, store, new EmptyStore())).isTrue();
+    MemoryRecords copy = new MemoryRecords();
+    RecordCopies.copy(store, copy);
+    assertThat(JournalLoss.isRolledBack(fleet, copy, new EmptyStore())).as("an old copy").isTrue();
+  }
+
+  /** The guard of a store without events. */
+  private static final class EmptyStore implements RollbackGuard {
+    private Mark demanded = Mark.START;
+
+    @Override
+    public Mark mark() {
+      return demanded;
+    }
+
+    @Override
+    public void demand(Mark mark) {
+      demanded = mark;
+    }
+
+    @Override
+    public boolean advance() {
+      return demanded.equals(Mark.START);
+    }
   }
 }
