@@ -158,8 +158,8 @@ public final class SecretMask {
     }
     int end = startOfCharacter(beginning, latest);
     for (Match match : find(beginning).reversed()) {
-      if (match.from() < end && end < match.to() && match.from() >= least) {
-        end = match.from();
+      if (match.from() < end && end < match.to()) {
+        end = match.from() >= least ? match.from() : match.to();
       }
     }
     return end;

@@ -146,6 +146,18 @@ final class SecretMaskTest {
   }
 
   @Test
+  void copy_masksASecretInTheMiddleOfABlockThatEndsWithPadding() throws IOException {
+    String filler = ".".repeat((32 << 10) - 6);
+    String padding = "\0".repeat(64 << 10);
+    ByteArrayOutputStream masked = new ByteArrayOutputStream();
+
+    byte[] text = (filler + "made-up-token" + padding).getBytes(UTF_8);
+    assertThat(of("made-up-token").copy(new ByteArrayInputStream(text), masked)).isTrue();
+
+    assertThat(masked.toString(UTF_8)).isEqualTo(filler + "***" + padding);
+  }
+
+  @Test
   void file_holdsNoValue_andMasksAfterTheSecretsAreGone(@TempDir Path folder) throws IOException {
     new MaskFile(folder).write(List.of("made-up-token".getBytes(UTF_8)));
 
