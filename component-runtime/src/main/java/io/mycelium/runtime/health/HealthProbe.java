@@ -8,6 +8,7 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.context.SlotDirectory;
+import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -146,17 +147,23 @@ record HealthProbe(
   }
 
   private String await(RunningTask running)
-      throws InterruptedException, ExecutionException, TimeoutException {
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
     try {
       return switch (running.outcome().get(check.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
         case TaskOutcome.Succeeded _ -> "";
         case TaskOutcome.Cancelled _ -> "the check was cancelled";
         case TaskOutcome.Failed(String reason) ->
             "the check failed: "
-                + FailureText.cut(reason.lines().findFirst().orElse(""), MAX_PROBLEM_LENGTH);
+                + FailureText.cut(
+                    masked(reason).lines().findFirst().orElse(""), MAX_PROBLEM_LENGTH);
       };
     } finally {
       running.cancel();
     }
+  }
+
+  /** The slot masks only the secrets that it has read, and so not those of an adopted program. */
+  private String masked(String text) throws IOException {
+    return attempt.resumes() ? new MaskFile(attempt.folders().root()).read().apply(text) : text;
   }
 }

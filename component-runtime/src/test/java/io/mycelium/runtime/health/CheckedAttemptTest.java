@@ -6,16 +6,20 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -102,6 +106,61 @@ final class CheckedAttemptTest {
     assertThat(passes).isExhausted();
     assertThat(heard).extracting(Health::healthy).endsWith(false, true, false);
     assertThat(temp.toFile().list()).containsExactly("attempt");
+  }
+
+  /** The listener of an adopted attempt. */
+  private static final class Adopted implements TaskInvocation.Listener, Adoptable {
+    @Override
+    public void progress(double fraction, String message) {}
+
+    @Override
+    public void log(String line) {}
+
+    @Override
+    public Optional<Adoptable> adoptable() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public Terms terms() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean resumes() {
+      return true;
+    }
+
+    @Override
+    public int port() {
+      return 0;
+    }
+
+    @Override
+    public long loggedLines() {
+      return 0;
+    }
+
+    @Override
+    public void declared(String token) {}
+
+    @Override
+    public void lost() {}
+  }
+
+  @Test
+  void check_ofAnAdoptedProgram_isMaskedByTheAttemptsSecrets() throws Exception {
+    AttemptFolders folders = new AttemptFolders(temp.resolve("attempt"));
+    new MaskFile(folders.root()).write(List.of("made-up-token".getBytes(StandardCharsets.UTF_8)));
+    TaskOutcome failed = new TaskOutcome.Failed("bad made-up-token");
+
+    HealthProbe probe =
+        new HealthProbe(
+            new HealthCheck(HealthCheck.Kind.OPERATION, List.of("check"), SHORT, SOON, SOON),
+            new TaskInvocation(TASK, 1, "serve", new byte[0], new Adopted(), folders),
+            _ -> new Run(CompletableFuture.completedFuture(failed), paused));
+
+    assertThat(probe.problem()).isEqualTo("the check failed: bad ***");
   }
 
   @Test
