@@ -84,6 +84,7 @@ class InputTest(unittest.TestCase):
         folder = self.top / "old"
         (folder / "requirements.txt").write_text(
             "# https://forum.example/t/a-long-title-of-a-thread/1\nhttps://files.example/s/t/tqdm/a"
+            "\nrequests_auth==7.0.0"
         )
         (folder / "vendor/web-1.0.dist-info").mkdir(parents=True)
         (folder / "vendor/web").mkdir()

@@ -26,7 +26,7 @@ _CHANNELS = re.compile(
 )
 _LOGIN = re.compile(
     rb"https?://[^/\s:@]*:[^/\s$]+@|(?m:^)[^#\n]*?https?://[^/\s]+/t/[\w-]{20,}/"
-    rb'|(?m:^password|_password|_auth|_authToken) *= *("[^\s$]|[^\s$"])'
+    rb'|(?m:^password|_password|\b_auth|_authToken) *= *("[^\s$]|[^\s$"])'
 )
 # Libraries are public, and many have keys for their tests.
 _LIBRARY = re.compile(r"(^|/)(node_modules|site-packages)/")

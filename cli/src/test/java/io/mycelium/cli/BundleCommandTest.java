@@ -14,6 +14,8 @@ import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -102,6 +104,44 @@ class BundleCommandTest {
     assertThat(out).hasToString(created);
     assertThat(run("bundle", "inspect", bundle, "--key", publicKey("me"))).isZero();
     assertThat(out).hasToString(created);
+  }
+
+  @Test
+  void create_withASecretInTheContent_isRefused_unlessALineAllowsIt() throws IOException {
+    Path key = key("me");
+    Files.writeString(folder.resolve("content/.env"), "TOKEN=made-up");
+
+    assertThat(run("bundle", "create", folder, "--key", key)).isEqualTo(1);
+    assertThat(err.toString()).contains(": .env.", "'!/.env'", "content/.myceliumignore");
+    assertThat(bundle).doesNotExist();
+
+    Files.writeString(folder.resolve("content/.myceliumignore"), "!/.env");
+    assertThat(run("bundle", "create", folder, "--key", key)).as(err.toString()).isZero();
+  }
+
+  @Test
+  void create_withASecretInTheOwnJar_isRefused_unlessALineAllowsIt() throws IOException {
+    Path key = key("me");
+    addToJar("library.jar", "test.p12", "");
+    addToJar("own.jar", "acme/hello/Hello.class", "");
+    addToJar("own.jar", "acme/hello/prod.env", "TOKEN=made-up");
+    // This line can't take the file out of the jar.
+    addToJar("own.jar", ".myceliumignore", "*.env");
+
+    assertThat(run("bundle", "create", folder, "--key", key)).isEqualTo(1);
+    assertThat(err.toString())
+        .contains("own.jar", "'!/acme/hello/prod.env'", "src/main/resources/.myceliumignore");
+
+    addToJar("own.jar", ".myceliumignore", "!/acme/hello/prod.env");
+    assertThat(run("bundle", "create", folder, "--key", key)).as(err.toString()).isZero();
+  }
+
+  private void addToJar(String name, String entry, String text) throws IOException {
+    Path file = folder.resolve("content/lib").resolve(name);
+    try (FileSystem jar = FileSystems.newFileSystem(file, Map.of("create", true))) {
+      Files.createDirectories(jar.getPath("acme/hello"));
+      Files.writeString(jar.getPath(entry), text);
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Answers;
+import io.mycelium.cli.ignore.PreparedFolder;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
@@ -68,7 +69,7 @@ public final class BundleCommand extends CommandGroup {
           @Nullable Duration retention) {
     try (ProgramFolder program = ProgramFolder.isAt(folder) ? program(folder, key) : null) {
       PreparedBundle prepared =
-          program == null ? PreparedBundle.read(folder) : versioned(program, folder);
+          program == null ? PreparedFolder.read(folder) : versioned(program, folder);
       if (retention != null) {
         prepared = prepared.withRetention(retention);
       }

@@ -44,7 +44,7 @@ public final class LikelySecrets {
   private static final Pattern LOGIN =
       Pattern.compile(
           "https?://[^/\\s:@]*:[^/\\s$]+@|(?m:^)[^#\\n]*?https?://[^/\\s]+/t/[\\w-]{20,}/"
-              + "|(?m:^password|_password|_auth|_authToken) *= *+\"?+[^\\s$]");
+              + "|(?m:^password|_password|\\b_auth|_authToken) *= *+\"?+[^\\s$]");
 
   /** Libraries are public, and many have keys for their tests. */
   private static final Pattern LIBRARY = Pattern.compile("(^|/)(node_modules|site-packages)/");
@@ -60,12 +60,7 @@ public final class LikelySecrets {
   public static void refuse(IgnoreFiles rules, Collection<Path> files, String otherWay)
       throws IOException {
     Path top = rules.top();
-    List<String> found = new ArrayList<>();
-    for (Path file : files) {
-      if (isOne(top, file) && !rules.allows(file)) {
-        found.add(top.relativize(file).toString());
-      }
-    }
+    List<String> found = among(rules, files);
     if (!found.isEmpty()) {
       throw new RefusedException(
           TerminalText.line(
@@ -75,9 +70,24 @@ public final class LikelySecrets {
                   .formatted(
                       PathList.of(found),
                       top.resolve(IgnoreFiles.FILE),
-                      found.getFirst().replaceAll("[*?\\[\\\\]", "\\\\$0"),
+                      asPattern(found.getFirst()),
                       otherWay)));
     }
+  }
+
+  /** The paths of the likely secrets that no line of the rules allows. */
+  static List<String> among(IgnoreFiles rules, Collection<Path> files) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (Path file : files) {
+      if (isOne(rules.top(), file) && !rules.allows(file)) {
+        found.add(rules.top().relativize(file).toString());
+      }
+    }
+    return found;
+  }
+
+  static String asPattern(String path) {
+    return path.replaceAll("[*?\\[\\\\]", "\\\\$0");
   }
 
   /** Whether a file below a folder looks like a secret, by its path or its first bytes. */

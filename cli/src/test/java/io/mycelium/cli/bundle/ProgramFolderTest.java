@@ -208,9 +208,11 @@ final class ProgramFolderTest {
     write(".aws/credentials", "[default]");
     write(".npmrc", "//npm.example/:_authToken=abc");
     write("other/.npmrc", "//npm.example/:_authToken=${TOKEN}");
+    write("other/requirements.txt", "requests_auth==7.0.0");
+    write("old/.npmrc", "_auth=bWFkZTp1cA==");
 
     assertThatThrownBy(() -> read(PLAIN))
-        .hasMessageContaining(": .netrc, .npmrc, .aws/credentials.");
+        .hasMessageContaining(": .netrc, .npmrc, .aws/credentials, old/.npmrc.");
   }
 
   @Test

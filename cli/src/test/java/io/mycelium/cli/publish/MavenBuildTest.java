@@ -3,15 +3,21 @@ package io.mycelium.cli.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.PreparedBundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Builds with a wrapper that fails as Maven does. */
+/** Builds with a wrapper that stands in for Maven. */
 final class MavenBuildTest {
   @ParameterizedTest
   @CsvSource({
@@ -31,5 +37,18 @@ final class MavenBuildTest {
     assertThat(refusal).hasMessageContaining("nothing was published");
     assertThat(String.valueOf(refusal.getMessage()).contains("-pl component-kit -am install"))
         .isEqualTo(advised);
+  }
+
+  @Test
+  void run_thatPreparesASecret_isRefused(@TempDir Path module) throws IOException {
+    Declaration declaration =
+        Declaration.of(new ComponentId("hello"), Version.parse("1.0.0"), "acme.Hello", "acme");
+    Path wrapper = Files.writeString(module.resolve("mvnw"), "#!/bin/sh\nmv built target\n");
+    assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+    new PreparedBundle(declaration, Map.of("prod.env", wrapper))
+        .write(module.resolve("built/bundle"));
+
+    assertThat(catchThrowable(() -> new MavenBuild(module, List.of(), _ -> {}).run()))
+        .hasMessageContaining("look like secrets");
   }
 }
