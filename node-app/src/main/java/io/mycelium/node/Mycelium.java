@@ -22,6 +22,7 @@ import io.mycelium.machine.warden.NodeChannel;
 import io.mycelium.machine.warden.NodeLog;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.node.boot.BootstrapAgent;
+import io.mycelium.runtime.layer.MaskedPrinting;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,6 +80,8 @@ public final class Mycelium {
     Optional.ofNullable(System.getProperty(OwnProgram.DIRECTORY))
         .map(Path::of)
         .ifPresent(NodeLog::hold);
+    System.setOut(MaskedPrinting.to(System.out));
+    System.setErr(MaskedPrinting.to(System.err));
     HeapShrinker.start();
     try {
       BootstrapAgent.run(new NodeChannel(System.in));

@@ -3,6 +3,7 @@ package io.mycelium.runtime.context;
 import io.mycelium.api.ComponentLog;
 import io.mycelium.api.Registration;
 import io.mycelium.api.Secrets;
+import io.mycelium.runtime.mask.ReadSecrets;
 import io.mycelium.runtime.port.SecretPort;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -14,7 +15,9 @@ record SlotSecrets(SecretPort port, SlotThreads threads, SlotResources resources
     implements Secrets {
   @Override
   public Optional<byte[]> read(String name) {
-    return port.read(name);
+    Optional<byte[]> value = port.read(name);
+    value.ifPresent(ReadSecrets.IN_THIS_JVM::add);
+    return value;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.mycelium.api.Registration;
 import io.mycelium.api.Services;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.LoadRequest;
+import io.mycelium.runtime.mask.ReadSecrets;
 import io.mycelium.runtime.services.Contract;
 import io.mycelium.runtime.services.LocalTarget;
 import io.mycelium.runtime.services.Offer;
@@ -52,7 +53,7 @@ final class SlotServices implements Services {
           door.offer(
               service,
               new Provider(request.component(), request.version(), request.generation()),
-              new LocalTarget(contract, implementation, threads::start, FailureText::full));
+              new LocalTarget(contract, implementation, threads::start, this::failureText));
       offers.put(service.name(), offer);
       return resources.track(
           () -> {
@@ -60,6 +61,11 @@ final class SlotServices implements Services {
             offer.close();
           });
     }
+  }
+
+  /** The caller may report this text, and does not know this slot's secrets. */
+  private String failureText(Throwable failure) {
+    return ReadSecrets.of(request.facilities()).masked(FailureText.full(failure));
   }
 
   @Override

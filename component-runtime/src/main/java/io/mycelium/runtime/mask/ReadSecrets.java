@@ -2,6 +2,7 @@ package io.mycelium.runtime.mask;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.api.Audit;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.json.Json;
 import io.mycelium.runtime.FailureCode;
@@ -9,6 +10,7 @@ import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.port.SlotPorts;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,10 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the secrets that one slot has read, and masks them in the texts that it reports. */
 public final class ReadSecrets {
+  /** The secrets of all components that have run in this JVM, whose standard output they share. */
+  public static final ReadSecrets IN_THIS_JVM = new ReadSecrets();
+
   /** Twice the secrets of a fleet, so that only long replaced values are forgotten. */
   private static final int MAX_VALUES = 8_192;
 
@@ -58,10 +64,11 @@ public final class ReadSecrets {
   /** Null after a new value, until the next text. */
   private volatile @Nullable Known known;
 
-  /** The facilities with a port of secrets that reports here, and a masked log. */
+  /** The facilities with a port of secrets that reports here, and a masked log and audit. */
   public NodeFacilities watch(NodeFacilities given) {
     Map<Facility, Object> ports = new HashMap<>(given.ports().provided());
     ports.computeIfPresent(Facility.SECRETS, (_, port) -> new Port((SecretPort) port, this));
+    ports.computeIfPresent(Facility.AUDIT, (_, port) -> new MaskedAudit((Audit) port, this));
     return new NodeFacilities(
         (level, line) -> given.log().line(level, masked(line)),
         given.keyValue(),
@@ -72,14 +79,20 @@ public final class ReadSecrets {
         new SlotPorts(ports));
   }
 
-  /** The current mask of facilities that are {@linkplain #watch watched}. */
-  public static SecretMask maskOf(NodeFacilities facilities) {
+  /** The secrets that were read through these facilities; none unless they are watched. */
+  public static ReadSecrets of(NodeFacilities facilities) {
     return facilities.ports().provided().get(Facility.SECRETS) instanceof Port port
-        ? port.secrets().known().mask()
-        : SecretMask.NONE;
+        ? port.secrets()
+        : new ReadSecrets();
   }
 
-  private synchronized void add(byte[] value) {
+  /** The current mask. */
+  public SecretMask mask() {
+    return known().mask();
+  }
+
+  /** Remembers a value. */
+  public synchronized void add(byte[] value) {
     if (values.putLast(ByteBuffer.wrap(value.clone()), new String(value, UTF_8)) == null) {
       known = null;
       if (values.size() > MAX_VALUES) {
@@ -97,7 +110,10 @@ public final class ReadSecrets {
     Known current =
         new Known(
             SecretMask.of(values.keySet().stream().map(ByteBuffer::array).toList()),
-            values.values().stream().flatMap(String::lines).map(String::strip).toList());
+            values.values().stream()
+                .flatMap(String::lines)
+                .flatMap(line -> Stream.concat(Stream.of(line.strip()), SecretForms.parts(line)))
+                .toList());
     known = current;
     return current;
   }
@@ -133,21 +149,25 @@ public final class ReadSecrets {
     return text.length();
   }
 
-  /** A task's status with its strings masked, so that it stays JSON. */
-  public String maskedStatus(String json) {
-    SecretMask mask = known().mask();
-    if (mask.apply(json).equals(json)) {
-      return json;
-    }
-    Map<String, @Nullable Object> masked = new LinkedHashMap<>();
-    Json.object(json.getBytes(UTF_8))
-        .forEach((key, value) -> masked.put(mask.apply(key), maskedValue(value, mask)));
-    return new String(Json.bytes(masked), UTF_8);
+  /** A JSON object with its strings masked, so that it stays JSON. */
+  public String maskedJson(String json) {
+    SecretMask mask = mask();
+    return mask.apply(json).equals(json)
+        ? json
+        : new String(Json.bytes(maskedValue(Json.object(json.getBytes(UTF_8)), mask)), UTF_8);
   }
 
   private static @Nullable Object maskedValue(@Nullable Object value, SecretMask mask) {
-    if (value instanceof List<?> texts) {
-      return texts.stream().map(text -> mask.apply(String.valueOf(text))).toList();
+    if (value instanceof Map<?, ?> fields) {
+      Map<String, @Nullable Object> masked = new LinkedHashMap<>();
+      fields.forEach(
+          (key, field) -> masked.put(mask.apply(String.valueOf(key)), maskedValue(field, mask)));
+      return masked;
+    }
+    if (value instanceof List<?> items) {
+      List<@Nullable Object> masked = new ArrayList<>();
+      items.forEach(item -> masked.add(maskedValue(item, mask)));
+      return masked;
     }
     return value instanceof String text ? mask.apply(text) : value;
   }

@@ -71,7 +71,7 @@ final class SecretForms {
   }
 
   /** The values within a line of a file of settings, which a program is likely to use alone. */
-  private static Stream<String> parts(String line) {
+  static Stream<String> parts(String line) {
     return PARTS.stream()
         .flatMap(pattern -> pattern.matcher(line).results())
         .map(found -> found.group(1).replace("\\n", "\n"))

@@ -24,7 +24,7 @@ record InvocationRelay(SlotTasks.Listener listener, ReadSecrets secrets, boolean
 
   @Override
   public void status(String json) {
-    listener.status(secrets.maskedStatus(json));
+    listener.status(secrets.maskedJson(json));
   }
 
   @Override

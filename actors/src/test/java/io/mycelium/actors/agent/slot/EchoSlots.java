@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
@@ -63,6 +64,7 @@ abstract class EchoSlots {
       """
       package demo;
       public class Echo implements io.mycelium.api.Component {
+        public interface Told { void tell(); }
         private io.mycelium.api.ComponentContext context;
         @Override public void start(io.mycelium.api.ComponentContext given) { context = given; }
         @Override public byte[] run(io.mycelium.api.TaskContext task) throws Exception {
@@ -70,11 +72,16 @@ abstract class EchoSlots {
           if (task.operation().equals("tell")) {
             String secret = new String(context.secrets().read("token").get());
             context.log().warn("own " + secret);
+            context.audit().append("told", 1, ("event " + secret).getBytes());
             task.log("task " + secret);
             task.log(".".repeat(4090) + secret);
             task.progress(0, "at " + secret);
             task.status(java.util.Map.of("key", secret));
             throw new io.mycelium.api.TaskFailedException("made-up-token", "bad " + secret);
+          }
+          if (task.operation().equals("offer")) {
+            String secret = new String(context.secrets().read("token").get());
+            context.services().offer(Told.class, () -> { throw new Error("bad " + secret); });
           }
           if (task.operation().equals("wait")) Thread.currentThread().join();
           return task.input();
@@ -180,6 +187,11 @@ abstract class EchoSlots {
     SecretPort secrets =
         new SecretVersions()
             .port(release.component(), _ -> Optional.of("made-up-token".getBytes(UTF_8)));
+    Audit audit =
+        (_, _, event) -> {
+          logged.add(new String(event, UTF_8));
+          return 1;
+        };
     return new NodeFacilities(
         (_, line) -> logged.add(line),
         null,
@@ -187,7 +199,7 @@ abstract class EchoSlots {
         null,
         null,
         null,
-        new SlotPorts(Map.of(Facility.SECRETS, secrets)));
+        new SlotPorts(Map.of(Facility.SECRETS, secrets, Facility.AUDIT, audit)));
   }
 
   VerifiedManifest publish(Declaration declaration, Map<String, Path> files) throws IOException {
@@ -224,7 +236,7 @@ abstract class EchoSlots {
     Path jar = folder.resolve("echo.jar");
     try (OutputStream out = Files.newOutputStream(jar);
         JarOutputStream entries = new JarOutputStream(out)) {
-      for (String name : List.of("module-info.class", "demo/Echo.class")) {
+      for (String name : List.of("module-info.class", "demo/Echo.class", "demo/Echo$Told.class")) {
         entries.putNextEntry(new JarEntry(name));
         Files.copy(classes.resolve(name), entries);
         entries.closeEntry();

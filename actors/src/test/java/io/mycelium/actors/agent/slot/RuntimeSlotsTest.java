@@ -34,8 +34,14 @@ import io.mycelium.distribution.trust.GroupKey;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.Tier;
+import io.mycelium.runtime.layer.MaskedPrinting;
+import io.mycelium.runtime.services.Contract;
+import io.mycelium.runtime.services.ServiceProxy;
 import io.mycelium.runtime.wasm.WasmLimits;
 import io.mycelium.runtime.wasm.WasmTier;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -176,11 +182,53 @@ class RuntimeSlotsTest extends EchoSlots {
           .startsWith("failed: [made-up-token] bad ***");
       assertThat(ending.texts)
           .containsOnly("task ***", ".".repeat(4090) + "***", "at ***", "{\"key\":\"***\"}");
-      assertThat(logged).contains("own ***");
+      assertThat(logged).contains("own ***", "event ***");
       slot.unload(Duration.ofSeconds(30)).toCompletableFuture().get(60, TimeUnit.SECONDS);
     } finally {
       calls.shutdownNow();
     }
+  }
+
+  /** A caller's copy of the component's contract. */
+  public interface Told {
+    void tell();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LAYER", "PROCESS"})
+  void secret_ofAProvider_isMaskedInTheFailureOfACall(Isolation tier) throws Exception {
+    Contract contract = new Contract("demo.Echo$Told", VersionRange.ANY);
+    cache.close();
+    manifest = publish(offering(tier, contract.name()), Map.of("echo.jar", jar()));
+    fetch(manifest);
+    ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+    try {
+      Slots.Loaded slot =
+          slots(tiers(tier, calls), _ -> Optional.of(manifest)).load(wanted("echo"));
+      assertThat(run(slot, "offer")).startsWith("succeeded");
+
+      assertThatThrownBy(ServiceProxy.of(Told.class, runtime.services(), contract, "a test")::tell)
+          .hasMessageContaining("bad ***")
+          .hasMessageNotContaining("made-up");
+      slot.unload(Duration.ofSeconds(30)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    } finally {
+      calls.shutdownNow();
+    }
+  }
+
+  @Test
+  void secret_ofAComponentInThisJvm_isMaskedInAStandardStream() throws Exception {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream out = MaskedPrinting.to(new PrintStream(log, true, StandardCharsets.UTF_8));
+    Slots.Loaded slot = slots().load(wanted("echo"));
+    assertThat(run(slot, "tell")).startsWith("failed");
+
+    out.print("é made-");
+    out.write('u');
+    out.println("p-token\n\nend");
+
+    assertThat(log.toString(StandardCharsets.UTF_8)).isEqualTo("é ***\n\nend\n");
+    slot.unload(Duration.ofSeconds(30)).toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   @Test
@@ -280,6 +328,10 @@ class RuntimeSlotsTest extends EchoSlots {
   }
 
   private static Declaration offering(Isolation isolation) {
+    return offering(isolation, "acme.Clock");
+  }
+
+  private static Declaration offering(Isolation isolation, String contract) {
     return new Declaration(
         new ComponentId("echo"),
         Version.parse("1.0.0"),
@@ -288,7 +340,7 @@ class RuntimeSlotsTest extends EchoSlots {
         VersionRange.ANY,
         Declaration.ANY_PLATFORM,
         List.of(),
-        List.of(new Service("acme.Clock", VersionRange.ANY)),
+        List.of(new Service(contract, VersionRange.ANY)),
         List.of(),
         Declaration.DEFAULT_RETENTION,
         0,

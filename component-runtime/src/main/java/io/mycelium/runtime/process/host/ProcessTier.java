@@ -135,7 +135,7 @@ public final class ProcessTier implements Tier {
               folder,
               mark,
               settings.limits().kill(),
-              () -> ReadSecrets.maskOf(request.facilities()),
+              ReadSecrets.of(request.facilities())::mask,
               line -> log.line(NodeFacilities.Level.INFO, "(printed) " + line));
       Confinement.Held held = hold(request, process, heap);
       ProcessSlot slot =

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.process.host;
 
 import io.mycelium.runtime.LoadRequest;
+import io.mycelium.runtime.mask.ReadSecrets;
 import io.mycelium.runtime.process.protocol.OutgoingCalls;
 import io.mycelium.runtime.process.protocol.ToChild;
 import io.mycelium.runtime.services.Contract;
@@ -157,7 +158,14 @@ final class RemoteOffers {
       end.accept(
           answer instanceof ServiceAnswer.Returned(String _, byte[] value) && !keep(value.length)
               ? HELD
-              : answer);
+              : masked(answer));
+    }
+
+    /** The caller may report a failure, and does not know the child's secrets. */
+    private ServiceAnswer masked(ServiceAnswer answer) {
+      return answer instanceof ServiceAnswer.Failed(String why)
+          ? new ServiceAnswer.Failed(ReadSecrets.of(request.facilities()).masked(why))
+          : answer;
     }
 
     /** An answer counts against the limit until it is taken. */
