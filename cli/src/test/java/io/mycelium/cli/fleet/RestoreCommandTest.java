@@ -26,6 +26,7 @@ import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.machine.backup.FleetBackup;
 import io.mycelium.machine.backup.NewestBackup;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.machine.source.FleetSource;
@@ -176,6 +177,19 @@ final class RestoreCommandTest {
     run(0, "backup", temp + "/bare.backup", "--no-files", "--data", data);
     assertThat(run(1, "backup-schedule", "run", "--data", data)).contains("is incomplete");
     assertThat(run(1, "restore", "--check", folder)).contains("000002-", "lacks files");
+  }
+
+  @Test
+  void backup_ofAStoppedMachine_isCompleteIfNoOtherTakesPublications(@TempDir Path temp) {
+    Path root = found(temp).root();
+    Machine machine = new Machine("127.0.0.1", "", "", "");
+
+    machine.withEmbedded(true).write(root);
+    run(0, "backup", temp + "/only.backup", "--data", root.toString());
+
+    machine.write(root);
+    assertThat(run(1, "backup", temp + "/shared.backup", "--data", root.toString()))
+        .contains("published through other machines", "is incomplete");
   }
 
   @Test
