@@ -12,7 +12,7 @@
 
   <artifactId>benchmarks</artifactId>
   <name>Mycelium :: benchmarks</name>
-  <description>Benchmarks, their baselines and the models of swarms and gossip; not part of the installation.</description>
+  <description>Benchmarks, their baselines and the model of swarms; not part of the installation.</description>
 
   <dependencies>
     <!-- On the class path already when a bench runs. -->
@@ -23,7 +23,6 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
     <!-- For its queue of events. The copy in target/lib also serves ./mycelium simulate. -->
     <dependency><groupId>io.mycelium</groupId><artifactId>simulation</artifactId></dependency>
-    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
     <dependency><groupId>org.pf4j</groupId><artifactId>pf4j</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>

@@ -8,8 +8,6 @@ import io.mycelium.benchmarks.component.TaskBench;
 import io.mycelium.benchmarks.component.TiersBench;
 import io.mycelium.benchmarks.component.UnloadBench;
 import io.mycelium.benchmarks.consensus.ConsensusBench;
-import io.mycelium.benchmarks.eviction.EvictBench;
-import io.mycelium.benchmarks.eviction.TraceCommand;
 import io.mycelium.benchmarks.infrastructure.NetworkBench;
 import io.mycelium.benchmarks.infrastructure.StorageBench;
 import io.mycelium.benchmarks.infrastructure.VmBench;
@@ -60,7 +58,6 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new AcquireBench(program))
         .addSubcommand(new LoadBench(program))
         .addSubcommand(new UnloadBench())
-        .addSubcommand(new EvictBench())
         .addSubcommand(new TiersBench())
         .addSubcommand(new NeighbourBench())
         .addSubcommand(new DensityBench())
@@ -89,8 +86,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new ConsensusBench(program))
         .addSubcommand(new VmBench())
         .addSubcommand(new StorageBench())
-        .addSubcommand(new SwarmSimulationBench())
-        .addSubcommand(new TraceCommand());
+        .addSubcommand(new SwarmSimulationBench());
   }
 
   @Override

@@ -15,12 +15,14 @@ final class BenchEndToEnd {
 
   /** Untagged, so that the quick tests notice when the launcher loses benchmarks or baselines. */
   @Test
-  void evict_withShortTraces_hasItsBaselines() throws Exception {
-    assertThat(metrics("evict --shorten 100"))
+  void acquire_hasItsBaselines() throws Exception {
+    assertThat(metrics("acquire --warm-up 10 --operations 1000"))
         .contains(
-            "reloads, Zipf, components alike, by W-TinyLFU",
-            "reloads, Zipf, components alike, by LRU",
-            "reloads, demo, by LRU");
+            "handle taken and given back",
+            "the same, beside concurrent map with an atomic counter",
+            "the same, beside Felix getService and ungetService",
+            "the same, beside PF4J getPlugin and its state",
+            "lease on disk, by a durable command");
   }
 
   @Test
@@ -65,30 +67,12 @@ final class BenchEndToEnd {
 
   @Test
   @Tag("bench")
-  void acquire_hasItsBaselines() throws Exception {
-    assertThat(metrics("acquire --warm-up 10 --operations 1000"))
-        .contains(
-            "handle taken and given back",
-            "the same, beside concurrent map with an atomic counter",
-            "the same, beside Felix getService and ungetService",
-            "the same, beside PF4J getPlugin and its state",
-            "lease on disk, by a durable command");
-  }
-
-  @Test
-  @Tag("bench")
   void load_measuresPeerDiskAndMemory() throws Exception {
     assertThat(metrics("load --warm-up 10 --megabytes 4"))
         .contains(
             "from a peer to the first task, without its journal writes, by the pipe",
             "disk hit, fastest round",
             "memory hit, by a durable command");
-  }
-
-  @Test
-  @Tag("bench")
-  void evict_meetsItsTargets() throws Exception {
-    assertHold(rows("evict"), "reloads, .*, by W-TinyLFU");
   }
 
   @Test

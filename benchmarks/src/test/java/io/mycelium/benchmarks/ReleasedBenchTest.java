@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Every released bench and flag still exists. */
+/** Every bench and flag of the last release still exists, unless it is retired. */
 final class ReleasedBenchTest {
   static List<Path> lists() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("../compatibility"))) {
@@ -31,6 +31,8 @@ final class ReleasedBenchTest {
     new SimulationCommands().commands(RootCommand::commandLine).forEach(program::addSubcommand);
 
     assertThat(Files.readAllLines(list))
+        // COMPAT(0.6): the list of 0.4.0 has this retired bench.
+        .filteredOn(line -> !line.matches("bench evict( .*)?"))
         .isNotEmpty()
         .allMatch(line -> exists(program.getCommandSpec(), line));
   }

@@ -1,5 +1,5 @@
 /**
- * The baselines that benchmarks compare with: Felix, PF4J and Caffeine. Each is found with {@code
+ * The baselines that benchmarks compare with: Felix and PF4J. Each is found with {@code
  * ServiceLoader}.
  */
 @NullMarked

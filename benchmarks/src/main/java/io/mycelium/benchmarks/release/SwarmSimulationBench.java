@@ -21,13 +21,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * How near a swarm comes to the shortest possible time, and how soon nodes hear of each other, in
- * virtual time and with real decisions.
- */
+/** How near a swarm comes to the shortest possible time, in virtual time with real decisions. */
 @Command(
     name = "swarm-simulation",
-    description = "Simulates swarm downloads and the spread of node cards and log heads.",
+    description = "Simulates swarm downloads.",
     mixinStandardHelpOptions = true)
 public final class SwarmSimulationBench implements Callable<Integer> {
   private static final String BENCH = "swarm-simulation";
@@ -89,10 +86,7 @@ public final class SwarmSimulationBench implements Callable<Integer> {
             "",
             samples(cold, SwarmFigures::sourceCopies),
             MAX_COLD_COPIES));
-    rows.addAll(SporeRows.measure(rounds, seed));
-    tell(
-        progress,
-        "%d nodes and gossip: done; next is one round with %d nodes".formatted(FEW, nodes));
+    tell(progress, "%d nodes: done; next is one round with %d nodes".formatted(FEW, nodes));
     SwarmScenario many = SwarmScenario.of(nodes, seed).withBundle(FOR_MANY);
     SwarmFigures figures =
         SwarmSimulation.run(
