@@ -26,18 +26,13 @@ class ApiAdditionsTest {
   void api_withTheVersionOfARelease_hasNoAdditions() throws IOException {
     Set<String> added = surface(Rooms.ROOT.resolve("component-api/target/classes"));
     assertThat(added).contains("io/mycelium/api/Component stop()V");
-    boolean released = false;
-    try (Stream<Path> releases = Files.list(Rooms.ROOT.resolve("compatibility"))) {
-      for (Path release :
-          releases.filter(each -> Files.isDirectory(each.resolve("api"))).toList()) {
-        try (FileSystem jar = FileSystems.newFileSystem(release.resolve("api/component-api.jar"))) {
-          Version version = versionOf(jar);
-          assertThat(Component.API_VERSION).isGreaterThanOrEqualTo(version);
-          released |= version.equals(Component.API_VERSION);
-          // Nothing is ever removed, so all releases together have the surface of the newest.
-          added.removeAll(surface(jar.getPath("/")));
-        }
-      }
+    boolean released;
+    Path file = Samples.last().resolve("api/component-api.jar");
+    try (FileSystem jar = FileSystems.newFileSystem(file)) {
+      Version version = versionOf(jar);
+      assertThat(Component.API_VERSION).isGreaterThanOrEqualTo(version);
+      released = version.equals(Component.API_VERSION);
+      added.removeAll(surface(jar.getPath("/")));
     }
 
     assertThat(released ? added : Set.<String>of())

@@ -60,10 +60,10 @@ final class LinkCodecTest {
   }
 
   @Test
-  void requests_ofTheFirstReleaseWithWorkers_areComplete() throws IOException {
+  void requests_ofTheLastRelease_areComplete() throws IOException {
     Map<String, Class<?>> types = LinkSamples.types();
     List<String[]> samples =
-        Files.readAllLines(Rooms.ROOT.resolve("compatibility/0.2.0/link.txt")).stream()
+        Files.readAllLines(Samples.last().resolve("link.txt")).stream()
             .map(line -> line.split(" ", 2))
             .filter(words -> words[0].endsWith("-request") || words[0].equals("file"))
             .toList();

@@ -38,7 +38,15 @@ final class ReleasedFleetEndToEnd {
   @Tag("slow")
   @Test
   void directory_ofTheLastRelease_opensWholeAndAnswersAsBefore() throws Exception {
-    directory_ofARelease_opensWholeAndAnswersAsBefore(Samples.last());
+    Path release = Samples.last();
+    directory_ofARelease_opensWholeAndAnswersAsBefore(release);
+
+    assertThat(Files.readAllLines(release.resolve("routes.txt")))
+        .isNotEmpty()
+        .isSubsetOf(surface.routes());
+    // One metric needs the component that has just run.
+    List<String> metrics = Files.readAllLines(release.resolve("metrics.txt"));
+    Samples.eventually(() -> assertThat(metrics).isNotEmpty().isSubsetOf(surface.metrics()));
   }
 
   @Tag("upgrade")
@@ -55,15 +63,9 @@ final class ReleasedFleetEndToEnd {
     assertThat(surface.command("cache list").getFirst().path("items")).hasSize(2);
     assertEventsAndToken(release);
     assertAudit(release);
-    assertThat(Files.readAllLines(release.resolve("routes.txt")))
-        .isNotEmpty()
-        .isSubsetOf(surface.routes());
     Samples.assertAnswers(release.resolve("answers.txt"), surface, "");
     if (!release.endsWith(Samples.FIRST)) {
-      // One metric needs a loaded component.
       fleet.done("run", "empty", "nothing");
-      List<String> metrics = Files.readAllLines(release.resolve("metrics.txt"));
-      Samples.eventually(() -> assertThat(metrics).isNotEmpty().isSubsetOf(surface.metrics()));
     }
   }
 

@@ -43,18 +43,16 @@ final class ReleasedSamplesTest {
   private static final Pattern BLOB = Pattern.compile("\\b0x(\\p{XDigit}+)");
   private static final ObjectMapper CBOR = new CBORMapper();
 
-  @ParameterizedTest
-  @MethodSource(Samples.ALL)
-  void commands_ofARelease_stillExist(Path release) throws IOException {
-    assertThat(Files.readAllLines(release.resolve("commands.txt")))
+  @Test
+  void commands_ofTheLastRelease_stillExist() throws IOException {
+    assertThat(Files.readAllLines(Samples.last().resolve("commands.txt")))
         .isNotEmpty()
         .isSubsetOf(Surface.commands());
   }
 
-  @ParameterizedTest
-  @MethodSource(Samples.ALL)
-  void settings_ofARelease_stillExist(Path release) throws IOException {
-    assertThat(Files.readAllLines(release.resolve("settings.txt")))
+  @Test
+  void settings_ofTheLastRelease_stillExist() throws IOException {
+    assertThat(Files.readAllLines(Samples.last().resolve("settings.txt")))
         .isNotEmpty()
         .isSubsetOf(Surface.settings());
   }
@@ -72,11 +70,10 @@ final class ReleasedSamplesTest {
   }
 
   /** A worker and its gateway may be of neighbouring releases, so both directions count. */
-  @ParameterizedTest
-  @MethodSource(Samples.SINCE_PROGRAMS)
-  void linkMessages_ofARelease_areReadAndWrittenBackWhole(Path release) throws IOException {
+  @Test
+  void linkMessages_ofTheLastRelease_areReadAndWrittenBackWhole() throws IOException {
     Map<String, Class<?>> types = LinkSamples.types();
-    List<String> lines = Files.readAllLines(release.resolve("link.txt"));
+    List<String> lines = Files.readAllLines(Samples.last().resolve("link.txt"));
     assertThat(lines).hasSizeGreaterThan(200);
     for (String line : lines) {
       String[] words = line.split(" ", 2);

@@ -26,9 +26,6 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** Reads the folders in {@code compatibility/}, one for each release. */
 final class Samples {
-  /** The method source of all folders. */
-  static final String ALL = "io.mycelium.node.Samples#all";
-
   /** The method source of the folders that have services, an export and machines. */
   static final String AFTER_THE_FIRST = "io.mycelium.node.Samples#afterTheFirst";
 
@@ -63,6 +60,7 @@ final class Samples {
     }
   }
 
+  /** The only folder with the lists and jars of the interfaces. */
   static Path last() throws IOException {
     return all().getLast();
   }

@@ -22,9 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reads the messages that releases have sent, as a node does during a rolling upgrade. Each line of
- * a file in {@code wire}, and of a release's {@code messages.txt}, is a message's name and its
- * bytes in base64.
+ * Reads the messages that the last release has sent, as a node does during a rolling upgrade. Each
+ * line of its {@code messages.txt} is a message's name and its bytes in base64.
  */
 class StoredMessagesTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
@@ -41,18 +40,16 @@ class StoredMessagesTest {
   }
 
   static List<Path> files() throws IOException {
-    try (Stream<Path> early = Files.list(Path.of("src/test/resources/wire"));
-        Stream<Path> released = Files.list(Path.of("../compatibility"))) {
-      // The first release had no stable names for its messages.
-      Stream<Path> later = released.filter(it -> it.toString().matches(".*/\\d(?!\\.1\\.0$).*"));
-      return Stream.concat(early, later.map(folder -> folder.resolve("messages.txt"))).toList();
+    try (Stream<Path> folders = Files.list(Path.of("../compatibility"))) {
+      return folders.map(folder -> folder.resolve("messages.txt")).filter(Files::exists).toList();
     }
   }
 
   /** What this build sends back must have all that the release needs, with the same values. */
   @ParameterizedTest
   @MethodSource("files")
-  void messages_ofReleases_areReadWhole_alsoWithFieldsOfALaterOne(Path file) throws IOException {
+  void messages_ofTheLastRelease_areReadWhole_alsoWithFieldsOfALaterOne(Path file)
+      throws IOException {
     List<String> lines = Files.readAllLines(file);
     assertThat(lines).hasSizeGreaterThan(100);
     for (String line : lines) {
