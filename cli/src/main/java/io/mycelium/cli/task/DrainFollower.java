@@ -31,6 +31,7 @@ public record DrainFollower(ApiClient client, OutputCommand command) {
       JsonNode answer = client.json(call);
       DrainFacts facts = Answers.facts(answer, DrainFacts.class);
       DrainWork work = facts.work();
+      // COMPAT(0.6): a node of 0.4.0 may answer without the work.
       if (work == null) {
         throw tooOld("It has not told the components that keep data");
       }
@@ -58,6 +59,7 @@ public record DrainFollower(ApiClient client, OutputCommand command) {
 
   /** Refuses a node that would ignore this parameter of a drain, and so do something else. */
   public void requireParameter(String name) {
+    // COMPAT(0.6): nodes since 0.5.0 know all these parameters.
     if (client
         .json(NodesApi.GET_OPEN_API.at())
         .path("paths")

@@ -111,6 +111,7 @@ public final class PackedFiles {
   /** The stored files that a backup lacks, although it was to have them. */
   public static Optional<String> omission(Path backup) throws IOException {
     try (ZipFile zip = new ZipFile(backup.toFile())) {
+      // COMPAT(0.6): only a warden of 0.4.0 leaves out the list.
       if (zip.getEntry(SharedEntry.LIST) == null) {
         return Optional.of(
             "the inputs, outputs and logs of tasks, since the warden is of an older version: add --no-files, or repeat the backup after 'mycelium restart'");

@@ -177,6 +177,7 @@ public final class FleetDirectory {
    * the hold, and take the mark for a newer layout.
    */
   public void markHeld(boolean held) {
+    // COMPAT(0.6): stop adding HELD. A stored layout that has it must still open, and be cleared.
     changeLayout(stored -> stored % HELD + (held ? HELD : 0));
   }
 

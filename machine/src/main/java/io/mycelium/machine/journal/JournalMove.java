@@ -96,6 +96,7 @@ public record JournalMove(String attempt, String to, String by, boolean done, lo
    * Closes a store to version 0.4.0 while it has a {@link RestoreHold}, and opens it afterwards.
    */
   static void followHold(SharedRecords records) {
+    // COMPAT(0.6): stop writing HELD. A stored one must still be read, and cleared with its hold.
     while (true) {
       JournalMove move = read(records);
       JournalMove next = new JournalMove(UUID.randomUUID().toString(), "", stay(records), false, 0);
