@@ -2,6 +2,8 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.api.Version;
+import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -14,12 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds what a tool can check of the house style over the sources of all modules. */
@@ -47,6 +51,9 @@ class TidyTest {
       Pattern.compile(
           "getMessage\\(\\)\\)*\\s*\\.(contains|startsWith|endsWith|equals|matches)\\("
               + "(?!\"(No space left|CAP_NET_ADMIN)\")");
+
+  /** Marks code for the previous version with the minor release that removes it. */
+  private static final Pattern COMPAT = Pattern.compile("COMPAT\\((?:(\\d+\\.\\d+)\\))?.*");
 
   /** The folders that builds and tools fill. */
   private static final Set<String> GENERATED = Set.of("target", "node_modules", ".git");
@@ -198,6 +205,49 @@ class TidyTest {
         .filteredOn(file -> !file.startsWith("components/"))
         .map(file -> file.substring(file.lastIndexOf('/') + 1))
         .containsExactly("Feature.java", "FleetDirectory.java");
+  }
+
+  @Test
+  void codeForThePreviousVersion_hasNotExpired() {
+    List<String> expired = new ArrayList<>();
+    for (String ending : List.of(".java", ".py", ".js", ".sh", ".conf", ".xml")) {
+      for (Path file : files(ROOT, ending)) {
+        if (!file.endsWith("TidyTest.java")) {
+          expiredMarks(text(file), ProgramVersion.CURRENT)
+              .forEach(mark -> expired.add(ROOT.relativize(file) + ": " + mark));
+        }
+      }
+    }
+    assertThat(expired)
+        .as("delete the marked code, but no reader of stored data; a mark is COMPAT(MAJOR.MINOR)")
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "COMPAT(0.6), 0.5.9, 0",
+    "COMPAT(0.10), 0.9.0, 0",
+    "COMPAT(0.6), 0.6.0-rc1, 1",
+    "COMPAT(0.6), 0.6.0, 1",
+    "COMPAT(0.6), 1.0.0, 1",
+    "COMPAT(0.6.0), 0.5.0, 1",
+    "COMPAT(later), 0.5.0, 1"
+  })
+  void mark_thatHasExpiredOrIsMalformed_isSeen(String mark, String current, int seen) {
+    assertThat(expiredMarks("// " + mark + ": a reason.", Version.parse(current))).hasSize(seen);
+  }
+
+  /** A malformed mark counts as expired, since it would never expire otherwise. */
+  private static List<String> expiredMarks(String source, Version current) {
+    Version minor = new Version(current.major(), current.minor(), 0, "");
+    return COMPAT
+        .matcher(source)
+        .results()
+        .filter(
+            mark ->
+                mark.group(1) == null || Version.parse(mark.group(1) + ".0").compareTo(minor) <= 0)
+        .map(MatchResult::group)
+        .toList();
   }
 
   @Test
