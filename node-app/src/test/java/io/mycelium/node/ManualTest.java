@@ -26,10 +26,13 @@ final class ManualTest {
   /** A longer page has more than one subject, and must be split. */
   private static final long MAX_WORDS = 2_500;
 
-  /** The written pages, without formats, generated references, decisions and the architecture. */
+  /**
+   * The written pages, without formats, generated references, decisions, changelogs and the
+   * architecture.
+   */
   private static final Pattern MANUAL =
       Pattern.compile(
-          "(?!docs/(adr/|architecture|operating/settings"
+          "(?!docs/(adr/|architecture|changelog/|operating/settings"
               + "|reference/(bundle-format|commands|data-plane|event-log|release-statements)))"
               + "(README|(docs|components|examples)/.*)\\.md");
 
