@@ -25,7 +25,10 @@ public record Holding(
     Optional<Instant> cleanupAt,
     Instant since,
     Instant lastUsed) {
-  /** The same with the bytes of its unpacked trees, which an eviction frees too. */
+  /**
+   * Returns a copy whose size includes the bundle's unpacked trees, since evicting the bundle
+   * deletes them too.
+   */
   Holding plus(long treeBytes) {
     return new Holding(
         root, name, contentBytes + treeBytes, complete, pinned, cleanupAt, since, lastUsed);

@@ -14,7 +14,7 @@ public record KeyId(String hex) implements Comparable<KeyId> {
     Digest.ofHex(hex);
   }
 
-  /** The key id that a digest is. */
+  /** Wraps the digest of a public key as its id, without hashing it again. */
   public static KeyId of(Digest digest) {
     return new KeyId(digest.hex());
   }

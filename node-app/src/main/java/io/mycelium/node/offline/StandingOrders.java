@@ -21,11 +21,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Follows the orders that pass a worker's link, and keeps those of offline residents. Thread-safe.
+ * Watches the commands that a worker receives, and keeps a {@link StandingOrder} for each offline
+ * resident: what the worker needs to run that resident without the fleet. Thread-safe.
  *
- * <p>The fleet may have removed a resident while the worker was away. So an order whose attempt
- * does not run is dropped once the link has had the time to bring a new one. The fleet sends that
- * only after the loads, so the time in which one of the order's components loads does not count.
+ * <p>The fleet may have removed a resident while the worker was away. So a standing order is
+ * dropped when the worker has been connected for 30 s without running the order's attempt; a fleet
+ * that still wants the resident starts it within that time. The fleet starts a resident only after
+ * its components are loaded, so the seconds in which one of them loads are not counted.
  */
 public final class StandingOrders {
   private static final int MAX_IDLE_SECONDS = 30;
@@ -101,7 +103,7 @@ public final class StandingOrders {
     return Optional.ofNullable(secretNames.get(component.value())).map(HexFormat.of()::parseHex);
   }
 
-  /** Notes an order for the agent, and says whether it may be carried out. */
+  /** Notes a command for the agent, and says whether it may be carried out. */
   public synchronized boolean admit(AgentCommand command) {
     if (command instanceof AgentCommand.Ensure load) {
       SlotKey slot = new SlotKey(load.component(), load.generation());
@@ -120,7 +122,11 @@ public final class StandingOrders {
     return !offline;
   }
 
-  /** The same for a runner; {@code stopping} is whether the worker shuts down. */
+  /**
+   * Notes a command for a runner, and says whether it may be carried out.
+   *
+   * @param stopping whether the worker shuts down
+   */
   public synchronized boolean admit(RunnerCommand command, boolean stopping) {
     if (offline) {
       return false;
@@ -193,9 +199,12 @@ public final class StandingOrders {
   }
 
   /**
-   * The worker has had a link for another second; returns whether the fleet still wants all orders.
+   * Counts one more second of contact with the fleet, and drops the standing orders that have been
+   * idle for too long.
+   *
+   * @return whether every order from an earlier process has been repeated by the fleet or dropped
    */
-  public synchronized boolean linked() {
+  public synchronized boolean countLinkedSecond() {
     for (StandingOrder order : List.copyOf(orders.values())) {
       String resident = residentOf(order.task());
       if (!running.containsKey(order.holder())
@@ -214,7 +223,10 @@ public final class StandingOrders {
             load -> loading.stream().anyMatch(slot -> slot.component().equals(load.component())));
   }
 
-  /** Admits no more orders, if there are standing ones and no other attempt runs or slot loads. */
+  /**
+   * Stops admitting commands if there are standing orders, only their attempts run, and no slot
+   * loads. Returns whether the worker is offline.
+   */
   public synchronized boolean goOffline() {
     offline |=
         !orders.isEmpty()

@@ -66,7 +66,7 @@ final class OfflineWiring {
    * A member has answered. That renews the offline time only of orders that the fleet has repeated.
    */
   void linked() {
-    if (orders.linked()) {
+    if (orders.countLinkedSecond()) {
       absence = counting(new OfflineFolder.Absence(InstantSource.system().millis(), 0));
     }
   }

@@ -105,17 +105,17 @@ class StandingOrdersTest {
 
   @Test
   void order_outlivesItsProcess_untilTheFleetHasHadTimeToRepeatIt(@TempDir Path folder) {
-    assertThat(IntStream.range(0, 100).allMatch(_ -> orders.linked())).isTrue();
+    assertThat(IntStream.range(0, 100).allMatch(_ -> orders.countLinkedSecond())).isTrue();
     assertThat(orders.nextRun(RESIDENT)).isEqualTo(1);
     new OfflineFolder(folder).save(orders);
 
     StandingOrders next = new StandingOrders(new OfflineFolder(folder).orders());
     assertThat(next.nextRun(RESIDENT)).isEqualTo(2);
-    assertThat(IntStream.range(0, 30).noneMatch(_ -> next.linked()))
+    assertThat(IntStream.range(0, 30).noneMatch(_ -> next.countLinkedSecond()))
         .as("no renewal of its time")
         .isTrue();
     assertThat(next.isEmpty()).isFalse();
-    assertThat(next.linked()).isTrue();
+    assertThat(next.countLinkedSecond()).isTrue();
     assertThat(next.isEmpty()).isTrue();
   }
 
@@ -123,11 +123,11 @@ class StandingOrdersTest {
   void order_isKeptForAsLongAsItsComponentLoads() {
     orders.gone(new SlotKey(SENSOR, 1));
     ensure(2);
-    assertThat(IntStream.range(0, 100).allMatch(_ -> orders.linked())).isTrue();
+    assertThat(IntStream.range(0, 100).allMatch(_ -> orders.countLinkedSecond())).isTrue();
     assertThat(orders.isEmpty()).isFalse();
 
     orders.loaded(new SlotKey(SENSOR, 2));
-    assertThat(IntStream.range(0, 31).allMatch(_ -> orders.linked())).isTrue();
+    assertThat(IntStream.range(0, 31).allMatch(_ -> orders.countLinkedSecond())).isTrue();
     assertThat(orders.isEmpty()).isTrue();
   }
 

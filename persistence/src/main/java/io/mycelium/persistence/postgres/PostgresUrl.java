@@ -29,7 +29,10 @@ public final class PostgresUrl {
               + "//(?:(?<user>[^:/?]*)(?::(?<password>[^/?]*))?@)?(?<hosts>[^/?@]+)"
               + "(?:/(?<database>[^/?@]*))?(?:\\?(?<query>.*))?");
 
-  /** Other text after a colon may be a part of a password. */
+  /**
+   * Matches a list of hosts in which each colon is inside an IPv6 address in brackets, or begins a
+   * port. Any other text after a colon may be part of a password, which errors must not show.
+   */
   private static final String HOSTS = "(?:\\[[^]]*]|[^:]|:\\d+(?=,|$))*+";
 
   private static final Map<String, String> VARIABLES =
