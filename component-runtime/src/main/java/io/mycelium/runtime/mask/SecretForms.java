@@ -8,7 +8,9 @@ import java.net.URLEncoder;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,13 +24,19 @@ final class SecretForms {
   /** Shorter values in a file of settings are mostly ordinary words and numbers. */
   private static final int MIN_PART_BYTES = 8;
 
-  /** The value of a setting, a quoted one as in JSON, and the password in an address. */
+  /**
+   * The value of a setting, a quoted one as in JSON, the password in an address, and a path with a
+   * word that is long enough for a token.
+   */
   private static final List<Pattern> PARTS =
       List.of(
           Pattern.compile(
               "(?s)^\\s*+(?:export\\s++)?[\\w.-]++\\s*+(?:=|:\\s)\\s*+['\"]?+(.*?)['\"]?(?:\\s+#.*)?$"),
           Pattern.compile("\"\\s*+:\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\""),
-          Pattern.compile("://[^/:@\\s]*+:([^/\\s]+)@"));
+          Pattern.compile("://[^/:@\\s]*+:([^/\\s]+)@"),
+          Pattern.compile("https?://[^/\\s]++(?=[^\\s\"']*?[\\w-]{12})(/[^\\s\"']++)"));
+
+  private static final Pattern PERCENT = Pattern.compile("%(\\p{XDigit}{2})");
 
   /** For each byte, 1 if it {@linkplain #counts counts}, so that a scan needs no branch. */
   private static final byte[] COUNTS = new byte[256];
@@ -75,6 +83,7 @@ final class SecretForms {
     return PARTS.stream()
         .flatMap(pattern -> pattern.matcher(line).results())
         .map(found -> found.group(1).replace("\\n", "\n"))
+        .flatMap(part -> Stream.of(part, fromUrl(part)).distinct())
         .filter(part -> compared(part.getBytes(ISO_8859_1)).length >= MIN_PART_BYTES);
   }
 
@@ -91,11 +100,20 @@ final class SecretForms {
   }
 
   private static Stream<String> ofLine(String line) {
+    String inForm = URLEncoder.encode(line, ISO_8859_1);
+    String strict = inForm.replace("*", "%2A").replace("%7E", "~");
+    String inUrl = strict.replace("+", "%20");
+    String text = new String(line.getBytes(ISO_8859_1), UTF_8);
     return Stream.of(
         line,
         escaped(line, 0x7f),
         escaped(line, 0xff),
-        inUrl(line),
+        inAscii(text, "\b\t\f", 'u', 4),
+        inAscii(line, "\t", 'x', 2),
+        inForm,
+        strict,
+        inUrl,
+        inUrl.replace("%2F", "/"),
         decoded(line, UTF_8),
         decoded(line, US_ASCII));
   }
@@ -119,11 +137,29 @@ final class SecretForms {
         .collect(Collectors.joining());
   }
 
-  private static String inUrl(String line) {
-    return URLEncoder.encode(line, ISO_8859_1)
-        .replace("+", "%20")
-        .replace("*", "%2A")
-        .replace("%7E", "~");
+  /** As JSON and Python's bytes: each other character is a letter and hexadecimal digits. */
+  private static String inAscii(String line, String namedControls, char letter, int digits) {
+    StringBuilder ascii = new StringBuilder();
+    for (int at = 0; at < line.length(); at++) {
+      char each = line.charAt(at);
+      if (each >= ' ' && each < 0x7f) {
+        ascii.append(each);
+      } else if (namedControls.indexOf(each) >= 0) {
+        ascii.append('\\').append(CONTROL_LETTERS.charAt(CONTROLS.indexOf(each)));
+      } else {
+        ascii.append('\\').append(letter).append(HexFormat.of().toHexDigits(each, digits));
+      }
+    }
+    return ascii.toString();
+  }
+
+  private static String fromUrl(String part) {
+    return PERCENT
+        .matcher(part)
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(
+                    Character.toString(HexFormat.fromHexDigits(found.group(1)))));
   }
 
   /** The characters that depend on the value alone if {@code lead} other bytes come before it. */

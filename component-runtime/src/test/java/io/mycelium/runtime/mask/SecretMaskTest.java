@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SecretMaskTest {
@@ -81,6 +82,26 @@ final class SecretMaskTest {
                 "it's\\/a\\\\b \\\"c\\\"&d",
                 "it%27s%2Fa%5Cb%20%22c%22%26d"))
         .allSatisfy(form -> assertThat(mask.apply("<" + form + ">")).isEqualTo("<***>"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://chat.example/services/T01/B02/madeUpHook1357, /services/T01/B02/madeUpHook1357",
+    "made/up+to ken*~=, made%2Fup%2Bto+ken%2A~%3D",
+    "made/up+to ken*~=, made%2Fup%2Bto+ken*%7E%3D",
+    "made/up+to ken*~=, made/up%2Bto%20ken%2A~%3D",
+    "mäde\tup😀, m\\u00e4de\\tup\\ud83d\\ude00",
+    "mäde\tup, m\\xc3\\xa4de\\tup",
+    "postgres://app:m%C3%A4de%40up+%24%@db.example/app, mäde@up+$%"
+  })
+  void apply_knowsWhatWebClientsAndPythonPrint(String secret, String printed) {
+    assertThat(of(secret).apply("<" + printed + ">")).isEqualTo("<***>");
+  }
+
+  @Test
+  void apply_leavesThePathOfAnAddressWithoutAToken() {
+    assertThat(of("https://chat.example/api/v2/alerts").apply("/api/v2/alerts"))
+        .isEqualTo("/api/v2/alerts");
   }
 
   @ParameterizedTest
