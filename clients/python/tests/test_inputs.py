@@ -80,6 +80,13 @@ class InputTest(unittest.TestCase):
         (folder / ".myceliumignore").write_text("/.env\n!/id\n.npmrc")
         self.assertEqual(list(task_inputs(folder)), ["old/b.txt", "old/id"])
 
+    def test_env_file_with_a_name_is_refused_unless_it_is_an_example(self):
+        folder = self.top / "old"
+        for name in (".env-ada", ".env_prod", ".env-example"):
+            (folder / name).touch()
+        with self.assertRaisesRegex(RefusedError, r": \.env-ada, \.env_prod\. "):
+            task_inputs(folder)
+
     def test_public_addresses_and_installed_packages_and_named_files_are_not_refused(self):
         folder = self.top / "old"
         (folder / "requirements.txt").write_text(

@@ -12,7 +12,7 @@ _MAX_NAMED = 8
 _MAX_SEARCHED_BYTES = 16 << 10
 
 _SECRET_NAME = re.compile(
-    r"(.*/)?([^/]*\.(env|envrc|p12|pfx)|\.env\.(?![^/]*(example|sample|template|dist)$)[^/]+"
+    r"(.*/)?([^/]*\.(env|envrc|p12|pfx)|\.env[._-](?![^/]*(example|sample|template|dist)$)[^/]+"
     r"|\.(netrc|pgpass|git-credentials|vault-token|aws/credentials|docker/config\.json"
     r"|kube/config))"
 )

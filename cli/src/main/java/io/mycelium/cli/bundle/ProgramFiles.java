@@ -42,7 +42,7 @@ record ProgramFiles(Path top, ProgramTree tree) {
         new ProgramFiles(top, new ProgramTree(new TreeMap<>(), new TreeSet<>(), new TreeMap<>()));
     IgnoreRules rules = IgnoreRules.ofProgram(top).and(leftOut);
     var _ = found.addAll(top, rules, 0);
-    LikelySecrets.refuse(rules, found.tree().files().values());
+    LikelySecrets.refuseInProgram(rules, found.tree().files().values());
     return found;
   }
 

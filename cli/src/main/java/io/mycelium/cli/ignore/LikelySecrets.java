@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /**
  * Keeps files that look like secrets from being sent with their folder. The Python client has the
- * same rules in {@code _secrets.py}.
+ * same rules for input files in {@code _secrets.py}.
  */
 public final class LikelySecrets {
   private static final int MAX_SEARCHED_BYTES = 16 << 10;
@@ -25,8 +25,14 @@ public final class LikelySecrets {
 
   private static final Pattern SECRET_NAME =
       Pattern.compile(
-          "(.*/)?([^/]*\\.(env|envrc|p12|pfx)|\\.env\\.(?![^/]*(example|sample|template|dist)$)[^/]+"
+          "(.*/)?([^/]*\\.(env|envrc|p12|pfx)|\\.env[._-](?![^/]*(example|sample|template|dist)$)[^/]+"
               + "|\\.(netrc|pgpass|git-credentials|vault-token|aws/credentials|docker/config\\.json|kube/config))");
+
+  /** A sign only if git ignores the file. Built code and the tokens of a model do not match. */
+  private static final Pattern TELLING_NAME =
+      Pattern.compile(
+          "(?is)(.*/)?(\\.?secrets/.+|([^/]*[._-])?(passw(or)?ds?|secrets?|token)"
+              + "(([._-][^/]*)?\\.(txt|json|ya?ml|toml|ini|conf|cfg|properties|key)|[_-][^/.]*)?)");
 
   /** The first line of a key with some of its data, also inside a text of JSON. */
   private static final Pattern KEY =
@@ -51,6 +57,30 @@ public final class LikelySecrets {
 
   private LikelySecrets() {}
 
+  /**
+   * As {@link #refuse}, and also the git-ignored files with a telling name. Input files are not
+   * held to that, since git ignores most data.
+   */
+  public static void refuseInProgram(IgnoreFiles rules, Collection<Path> files) throws IOException {
+    Path top = rules.top();
+    IgnoreFiles git = IgnoreFiles.ofGit(top);
+    List<String> found = new ArrayList<>();
+    for (Path file : files) {
+      if ((isOne(top, file) || isKeptFromGit(git, top, file)) && !rules.allows(file)) {
+        found.add(top.relativize(file).toString());
+      }
+    }
+    refuseFound(top, found, "");
+  }
+
+  private static boolean isKeptFromGit(IgnoreFiles git, Path top, Path file) throws IOException {
+    String path = top.relativize(file).toString();
+    return TELLING_NAME.matcher(path).matches()
+        && !LIBRARY.matcher(path).find()
+        && git.highestIgnored(file).isPresent()
+        && !isInstalled(top, file);
+  }
+
   /** Refuses the likely secrets among these files, unless a line of the rules allows them. */
   public static void refuse(IgnoreFiles rules, Collection<Path> files) throws IOException {
     refuse(rules, files, "");
@@ -59,8 +89,10 @@ public final class LikelySecrets {
   /** The same; the refusal adds these words on another way to allow a file. */
   public static void refuse(IgnoreFiles rules, Collection<Path> files, String otherWay)
       throws IOException {
-    Path top = rules.top();
-    List<String> found = among(rules, files);
+    refuseFound(rules.top(), among(rules, files), otherWay);
+  }
+
+  private static void refuseFound(Path top, List<String> found, String otherWay) {
     if (!found.isEmpty()) {
       throw new RefusedException(
           TerminalText.line(

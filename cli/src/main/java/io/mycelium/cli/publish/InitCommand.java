@@ -61,6 +61,8 @@ public final class InitCommand extends OutputCommand {
       # What 'mycelium publish' leaves out, in the syntax of .gitignore. That file excludes nothing.
       .env
       .env.*
+      .env-*
+      .env_*
       .venv/
       venv/
       .idea/

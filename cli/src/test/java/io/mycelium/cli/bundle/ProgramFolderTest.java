@@ -179,6 +179,23 @@ final class ProgramFolderTest {
   }
 
   @Test
+  void envFileWithAName_andAGitIgnoredFileWithATellingName_areRefused() throws IOException {
+    write(".gitignore", "/secrets/\n*.password\n/dist/\nnode_modules");
+    String refused = ".env-ada, .env_prod, db.password, dist/API_TOKEN.txt, secrets/db";
+    String others =
+        ".env-example, token.txt, docs/secrets/a, dist/token.js, dist/tokenizer.json,"
+            + " dist/added_tokens.json, node_modules/a/secrets/b";
+    for (String name : (refused + ", " + others).split(", ", -1)) {
+      write(name, "made-up");
+    }
+
+    assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining(": " + refused + ". Add");
+
+    write(".myceliumignore", ".env*\n/secrets/\n*.password\n!/dist/API_TOKEN.txt");
+    assertThat(read(PLAIN).files()).containsKeys("dist/API_TOKEN.txt", "token.txt");
+  }
+
+  @Test
   void secrets_areRefusedUntilAllowedOrIgnored_andGitIgnoredFilesAreNamed() throws IOException {
     Files.createDirectory(temp.resolve(".git"));
     Files.writeString(temp.resolve(".gitignore"), "/program/dist/");
