@@ -164,7 +164,7 @@ final class PostgresEndToEnd {
     Path app = Files.createDirectory(temp.resolve("app"));
     Files.writeString(
         app.resolve("component.yaml"),
-        "{component: app, operations: {main: {command: [sh, -c, 'cat $MYCELIUM_SECRETS/word']}}}");
+        "{component: app, operations: {main: {command: [sh, -c, 'tr a-z A-Z <$MYCELIUM_SECRETS/word']}}}");
     fleet.done("publish", app.toString());
     Path word = Files.writeString(temp.resolve("word"), "swordfish");
     fleet.done("secret", "set", "app", "word", "--file", word.toString());
@@ -187,7 +187,7 @@ final class PostgresEndToEnd {
         .contains("writes them again")
         .doesNotContain("app/word", "app@");
     fleet.done("up", "--detach");
-    assertThat(fleet.done("run", "app", "main")).contains("swordfish");
+    assertThat(fleet.done("run", "app", "main")).contains("SWORDFISH");
     awaitOutput("intact: ", "audit", "verify");
     assertThat(fleet.done("backup-schedule", "set", temp.toString(), "--take-over"))
         .contains("sealed events leave the journal");

@@ -192,6 +192,12 @@ final class AttemptOutput {
 
   /** The result of a program that has succeeded. */
   byte[] result() throws AttemptException, IOException {
+    // Viewers can read a result for ever, and a masked one would be wrong.
+    if (!logsStdout && stdout.hasSecrets(mask)) {
+      throw new AttemptException(
+          "invalid-result",
+          "the standard output has a secret or a part of one (*** in the log), so it can't be the result: print it to the log with >&2, or write it to a file in $MYCELIUM_OUTPUTS if others may read the value");
+    }
     return logsStdout ? new byte[0] : stdout.result();
   }
 }

@@ -110,6 +110,11 @@ public record StdoutFile(Path attemptFolder) {
     }
   }
 
+  /** Whether the mask would change the output. */
+  boolean hasSecrets(SecretMask mask) throws IOException {
+    return !mask.isEmpty() && sizeBytes() > 0 && copy(mask, OutputStream.nullOutputStream());
+  }
+
   /** The result of a program that has succeeded; a large one is added to the outputs instead. */
   byte[] result() throws AttemptException, IOException {
     Path outputs = new AttemptFolders(attemptFolder).outputs();

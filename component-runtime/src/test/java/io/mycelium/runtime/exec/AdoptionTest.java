@@ -32,7 +32,7 @@ final class AdoptionTest extends SupervisedPrograms {
   void programThatForks_isPaused_andResumesWithItsWholeOutput() throws IOException {
     SupervisedFolder found =
         orphan(
-            "i=0; until [ -e $MYCELIUM_STATE/stop ]; do i=$((i+1)); (echo $i >/dev/stderr); echo $i; done; cat $MYCELIUM_SECRETS/key",
+            "i=0; until [ -e $MYCELIUM_STATE/stop ]; do i=$((i+1)); (echo $i >/dev/stderr); echo $i; done; tr a-z A-Z <$MYCELIUM_SECRETS/key",
             Duration.ZERO,
             LONG);
     assertThat(SupervisedFolder.pauseAll(List.of(found))).isEmpty();
@@ -52,7 +52,7 @@ final class AdoptionTest extends SupervisedPrograms {
         .isEqualTo(
             IntStream.rangeClosed(1, adopted.log().size()).mapToObj(Integer::toString).toList());
     assertThat(found.path().resolve("stdout"))
-        .hasContent(String.join("\n", adopted.log()) + "\ns3cret");
+        .hasContent(String.join("\n", adopted.log()) + "\nS3CRET");
     assertThat(adopt(found).text()).as("after a second crash").isEqualTo(adopted.text());
   }
 
@@ -122,6 +122,16 @@ final class AdoptionTest extends SupervisedPrograms {
 
     assertThat(adopted.text()).endsWith("status 3");
     assertThat(adopted.log()).containsExactly("up", "key *** ***");
+  }
+
+  @Test
+  void secret_inTheResult_failsAnAdoptedAttempt_althoughItWasDeleted() throws IOException {
+    SupervisedFolder found = orphan("cat $MYCELIUM_SECRETS/key;" + UNTIL_STOP + "true", LONG, LONG);
+    assertThat(SupervisedFolder.pauseAll(List.of(found))).isEmpty();
+    stop();
+    soon(() -> !found.hasProcesses());
+
+    assertThat(adopt(found).text()).startsWith("failed: [invalid-result]");
   }
 
   @ParameterizedTest

@@ -79,7 +79,8 @@ abstract class ProgramContract {
             """
             cat; echo
             echo "$MYCELIUM_INPUT_MAX_LINES $MYCELIUM_INPUT_NAME $GREETING $MYCELIUM_TASK $MYCELIUM_ATTEMPT"
-            cat "$MYCELIUM_INPUTS/a book" "$MYCELIUM_SECRETS/token" plain; echo
+            cat "$MYCELIUM_INPUTS/a book" plain; echo
+            cat "$MYCELIUM_SECRETS/token" >"$MYCELIUM_OUTPUTS/token"
             echo x >>"$MYCELIUM_STATE/count"; wc -l <"$MYCELIUM_STATE/count"
             ls "$TMPDIR/mine"; touch "$TMPDIR/mine"
             echo out >"$MYCELIUM_OUTPUTS/result"
@@ -89,9 +90,9 @@ abstract class ProgramContract {
     for (int run = 1; run <= 2; run++) {
       ProgramFixture.Attempt attempt = node.start(slot, input);
       assertThat(attempt.text().lines())
-          .containsExactly(
-              input, "7 a $b hi t 3", "reads3cretecho plain", "" + run, node.node().value());
+          .containsExactly(input, "7 a $b hi t 3", "readecho plain", "" + run, node.node().value());
       assertThat(attempt.folders().outputs().resolve("result")).hasContent("out");
+      assertThat(attempt.folders().outputs().resolve("token")).hasContent("s3cret");
       assertThat(attempt.folders().root().resolve("secrets")).doesNotExist();
     }
   }
@@ -194,17 +195,33 @@ abstract class ProgramContract {
   @Test
   void secret_isMaskedInTheLog_ofAReplicaAndOfEachItemOfABatch() throws IOException {
     node.secrets.put("token", "made-up");
-    LoadedSlot slot = node.script("cat $MYCELIUM_SECRETS/token >&2; cat $MYCELIUM_SECRETS/token");
     node.items.add("second");
-    ProgramFixture.Attempt batch = node.start(slot, "");
-    assertThat(batch.text()).as("a result").isEqualTo("made-up");
+    ProgramFixture.Attempt batch = node.run("cat $MYCELIUM_SECRETS/token >&2; printf done");
+    assertThat(batch.text()).isEqualTo("done");
     assertThat(batch.log()).containsOnly("***");
 
     node.items.clear();
     node.standing = true;
-    ProgramFixture.Attempt replica = node.start(slot, "");
+    ProgramFixture.Attempt replica =
+        node.run("cat $MYCELIUM_SECRETS/token >&2; cat $MYCELIUM_SECRETS/token");
     assertThat(replica.text()).isEmpty();
     assertThat(replica.log()).containsExactly("***", "***");
+  }
+
+  @Test
+  void secret_inASmallOrLargeResult_orThatOfAnItem_failsTheAttempt() throws IOException {
+    node.secrets.put("token", "made-up");
+    String print = "cat $MYCELIUM_SECRETS/token";
+    assertThat(node.run(print).text())
+        .contains("failed: [invalid-result]", ">&2", "$MYCELIUM_OUTPUTS")
+        .doesNotContain("made-up");
+
+    ProgramFixture.Attempt large = node.run("seq 30000; " + print);
+    assertThat(large.text()).startsWith("failed: [invalid-result]");
+    assertThat(large.folders().outputFiles()).isEmpty();
+
+    node.items.add("second");
+    assertThat(node.run(print).text()).startsWith("failed: [invalid-result]");
   }
 
   @Test
