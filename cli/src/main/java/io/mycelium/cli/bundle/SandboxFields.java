@@ -30,6 +30,9 @@ final class SandboxFields {
   /** The field with the volumes of the image that need not outlast an attempt. */
   static final String SCRATCH_VOLUMES_FIELD = "scratch-volumes";
 
+  /** Where an operation with a command runs, unless it names another folder. */
+  private static final String COMPONENT_FOLDER = "/mycelium/component";
+
   private static final String USUAL_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
   private final Map<String, YamlField> fields;
@@ -193,7 +196,13 @@ final class SandboxFields {
       throw workdir.refusal(
           "a path applies only in an image: add 'image', write 'workdir: scratch', or remove this line");
     }
-    if (image == null || (command != null && workdir == null)) {
+    if (image == null) {
+      return Optional.empty();
+    }
+    if (command != null && (workdir == null || workdir.text().equals(COMPONENT_FOLDER))) {
+      if (!operation.fields().containsKey("workdir")) {
+        refuseIfKept(image.workdir(), command);
+      }
       return Optional.empty();
     }
     if (command == null && image.command().isEmpty()) {
@@ -205,6 +214,17 @@ final class SandboxFields {
     }
     List<String> words = command == null ? image.command() : command.list("[sh, count.sh]");
     return Optional.of(operation.checked(() -> new Program.Operation(words)).command());
+  }
+
+  /** A server that saves into its working folder would lose its data in the component's files. */
+  private void refuseIfKept(String workdir, YamlField command) {
+    for (String volume : keptVolumes()) {
+      if ((workdir + "/").startsWith(volume + "/")) {
+        throw command.refusal(
+            "the image keeps data in its WORKDIR, but a command runs in the component's read-only files: add 'workdir: %.200s' to run it in the image's folder, or 'workdir: %s' to run it in the component's"
+                .formatted(workdir, COMPONENT_FOLDER));
+      }
+    }
   }
 
   /** The variables for the manifest. Of those of the image, it has only the {@code PATH}. */

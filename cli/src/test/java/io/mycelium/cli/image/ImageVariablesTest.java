@@ -7,6 +7,7 @@ import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.ManifestCodec;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
@@ -14,8 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ImageVariablesTest {
   private final Path temp;
@@ -59,10 +63,44 @@ final class ImageVariablesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/data", "/data/db"})
+  void command_whereTheImageWorksInAKeptVolume_needsAWorkdir(String workdir) throws IOException {
+    writeImage(
+        Map.of("Volumes", Map.of("/data", Map.of()), "WorkingDir", workdir, "Cmd", List.of("a")));
+
+    assertThatThrownBy(() -> read(""))
+        .hasMessageContainingAll(
+            "line 3", "'workdir: " + workdir + "'", "'workdir: /mycelium/component'");
+    assertThat(workdirs("command: [a], workdir: " + workdir, "")).containsExactly(workdir);
+    assertThat(workdirs("command: [a], workdir: /mycelium/component", "")).isEmpty();
+    assertThat(workdirs("command: [a], workdir: scratch, outputs: []", "")).isEmpty();
+    assertThat(workdirs("command: [a]", "scratch-volumes: [/data]")).isEmpty();
+    assertThat(workdirs("", "")).containsExactly(workdir);
+  }
+
+  @Test
+  void command_whereTheImageWorksBesideItsVolume_needsNoWorkdir() throws IOException {
+    writeImage(Map.of("Volumes", Map.of("/data", Map.of()), "WorkingDir", "/database"));
+
+    assertThat(workdirs("command: [a]", "")).isEmpty();
+  }
+
+  private List<String> workdirs(String operation, String field) throws IOException {
+    try (ProgramFolder read = read(operation, field)) {
+      Program program = Objects.requireNonNull(read.bundle().declaration().extras().program());
+      return List.copyOf(program.sandbox().workdirs().values());
+    }
+  }
+
   private ProgramFolder read(String field) throws IOException {
+    return read("command: [a]", field);
+  }
+
+  private ProgramFolder read(String operation, String field) throws IOException {
     Files.writeString(
         temp.resolve("component.yaml"),
-        "component: a\nimage: oci:image\noperations: {main: {command: [a]}}\n" + field);
+        "component: a\nimage: oci:image\noperations: {main: {%s}}\n%s".formatted(operation, field));
     return ProgramFolder.read(
         temp, "linux-aarch64", new ProgramFolder.ImageAccess(new RegistryOptions(), _ -> {}));
   }
