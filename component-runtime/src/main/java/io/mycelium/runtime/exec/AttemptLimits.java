@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Measures a running attempt against its limits of memory, processes and disk space. */
 final class AttemptLimits {
@@ -38,6 +39,11 @@ final class AttemptLimits {
   private long walkAtNanos;
   private volatile long memoryBytes;
 
+  /** The first excess of a quota. It stands even if the program deletes files while it stops. */
+  private @Nullable String overQuota;
+
+  private long graceFromNanos;
+
   /** The limits of an attempt that writes to these files and folders; the first must exist. */
   AttemptLimits(ProgramSlot.Parts slot, List<Path> written, Runnable outOfRoom) {
     this.outOfRoom = outOfRoom;
@@ -52,7 +58,10 @@ final class AttemptLimits {
     return memoryBytes;
   }
 
-  /** Throws if these processes and their descendants exceed a limit. */
+  /**
+   * Throws if these processes and their descendants exceed a limit. An excess of a quota is only
+   * {@linkplain #isOverQuota noted}, as long as the disk has its reserve.
+   */
   void check(List<ProcessHandle> roots, UsageMeter meter) throws AttemptException {
     meter.sample(roots);
     List<ProcessUsage> trees =
@@ -73,7 +82,37 @@ final class AttemptLimits {
     long now = nanos.getAsLong();
     if (freeBytes < RESERVE_BYTES || now - walkAtNanos >= 0) {
       checkDisk("wrote", usedBytes(written), freeBytes);
+      if (overQuota == null) {
+        overQuota = slot.state().overQuota();
+        graceFromNanos = nanos.getAsLong();
+      }
       walkAtNanos = now + Math.max(WALK_EVERY.toNanos(), (nanos.getAsLong() - now) * WALK_SHARE);
+    }
+    if (isOverQuota()
+        && slot.request().storage().data().toFile().getUsableSpace() < RESERVE_BYTES) {
+      checkQuota();
+    }
+  }
+
+  /** Whether a check has found the state folder or the volumes above their quota. */
+  boolean isOverQuota() {
+    return overQuota != null;
+  }
+
+  /** Throws if a program above its quota has had its time to stop, which a pause starts anew. */
+  void checkGrace(boolean wasPaused) throws AttemptException {
+    long now = nanos.getAsLong();
+    if (wasPaused) {
+      graceFromNanos = now;
+    } else if (now - graceFromNanos >= slot.node().programs().stopGrace().toNanos()) {
+      checkQuota();
+    }
+  }
+
+  /** Throws if a check has found an excess of a quota. */
+  void checkQuota() throws AttemptException {
+    if (overQuota != null) {
+      throw new AttemptException(DISK, overQuota);
     }
   }
 
@@ -130,6 +169,8 @@ final class AttemptLimits {
         "would write, with the copies of inputs among its outputs,",
         usedBytes(written) + bytes,
         Math.max(0, written.getFirst().toFile().getUsableSpace() - bytes));
+    overQuota = slot.state().overQuota();
+    checkQuota();
   }
 
   private void checkDisk(String verb, long bytes, long freeBytes) throws AttemptException {
@@ -146,10 +187,6 @@ final class AttemptLimits {
           DISK,
           "the program %s %s, and the node's disk has %s left: free disk space, or write less"
               .formatted(verb, mebibytes(bytes), mebibytes(freeBytes)));
-    }
-    String overQuota = slot.state().overQuota();
-    if (overQuota != null) {
-      throw new AttemptException(DISK, overQuota);
     }
   }
 }

@@ -288,6 +288,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
               invocation.listener(),
               meter::endAt);
       onlyHelpers = awaitExit(child, output, measured, leftovers, meter);
+      measured.checkQuota();
       mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
       meter.endAt(nanos.getAsLong());
       child.awaitOthers(invocation, () -> killAtNanos != null);
@@ -357,6 +358,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
           return false;
         }
         terminated = terminated || child.terminate();
+      } else if (measured.isOverQuota()) {
+        // A later JVM must not take an exit after SIGTERM for a success.
+        supervised().ifPresent(SupervisedFolder::dropExitStatus);
+        terminated = terminated || child.terminate();
+        measured.checkGrace(wasPausedWithin(MAX_CHECK_INTERVAL));
       } else if (isMeasured && child.hasSucceeded()) {
         if (wasPausedWithin(MAX_CHECK_INTERVAL)) {
           leftovers.restart();

@@ -42,6 +42,19 @@ final class ProgramTierTest extends ProgramContract {
     assertThat(given.log()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"exit 0", "exec sleep 600"})
+  void programAboveItsQuota_getsSigterm_andFailsWhateverItDoesThen(String then) throws IOException {
+    ProgramFixture.Attempt attempt =
+        node.run(
+            "cd $MYCELIUM_STATE; trap 'echo saved >&2; rm big; %s' TERM; head -c 5M /dev/zero >big; sleep 600 & wait"
+                .formatted(then));
+
+    assertThat(attempt.text()).contains("[disk-limit]", "mycelium.storage.components");
+    assertThat(attempt.log()).contains("saved");
+    assertThat(node.living()).isEmpty();
+  }
+
   @Test
   void giveBack_endsOnlyAnAttemptThatWaits() throws IOException {
     node.memoryBytes = 3 * ProgramFixture.MEMORY_BYTES;

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.runtime.supervisor.SupervisedFolder;
+import io.mycelium.runtime.supervisor.WatcherReport.Phase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,19 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
 
     assertThat(attempt.text()).isEmpty();
     assertThat(attempt.folders().outputs().resolve("f")).hasContent("late");
+  }
+
+  @Test
+  void quota_thatIsExceededWithoutAJvm_pauses_andTheNextJvmSendsSigterm() throws IOException {
+    SupervisedFolder found = orphan("trap 'echo saved >&2; exit 0' TERM;" + UNTIL_STOP, LONG, LONG);
+    Files.write(root.resolve("fleet/data/big"), new byte[5 << 20]);
+    soon(() -> found.report().phase() == Phase.PAUSED);
+
+    ProgramFixture.Attempt adopted = adopt(found);
+
+    assertThat(adopted.text()).contains("[disk-limit]", "mycelium.storage.components");
+    assertThat(adopted.log()).contains("saved");
+    assertThat(found.exitStatus()).isEmpty();
   }
 
   @Test
