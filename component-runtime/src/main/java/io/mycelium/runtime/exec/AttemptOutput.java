@@ -2,6 +2,7 @@ package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.mask.SecretMask;
 import io.mycelium.runtime.supervisor.LineSplitter;
 import io.mycelium.runtime.supervisor.LogSpool;
@@ -190,14 +191,15 @@ final class AttemptOutput {
     return List.copyOf(lastError.isEmpty() ? lastPrinted : lastError);
   }
 
-  /** The result of a program that has succeeded. */
-  byte[] result() throws AttemptException, IOException {
+  /** The outcome of a program that has exited with 0. */
+  TaskOutcome outcome() throws AttemptException, IOException {
     // Viewers can read a result for ever, and a masked one would be wrong.
     if (!logsStdout && stdout.hasSecrets(mask)) {
-      throw new AttemptException(
-          "invalid-result",
-          "the standard output has a secret or a part of one (*** in the log), so it can't be the result: print it to the log with >&2, or write it to a file in $MYCELIUM_OUTPUTS if others may read the value");
+      return new AttemptException(
+              "invalid-result",
+              "the standard output has a secret or a part of one (*** in the log), so it can't be the result: print it to the log with >&2, or write it to a file in $MYCELIUM_OUTPUTS if others may read the value")
+          .outcome();
     }
-    return logsStdout ? new byte[0] : stdout.result();
+    return new TaskOutcome.Succeeded(logsStdout ? new byte[0] : stdout.result());
   }
 }

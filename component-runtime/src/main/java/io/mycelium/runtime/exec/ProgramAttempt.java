@@ -320,7 +320,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       KilledMarker.addTo(folders.outputs());
     }
     if (status == 0) {
-      return invalid.isPresent() ? invalid.get() : new TaskOutcome.Succeeded(output.result());
+      return invalid.isPresent() ? invalid.get() : output.outcome();
     }
     if (resumes && slot.root().isEmpty() && supervised().orElseThrow().hasLostJava()) {
       throw supervision

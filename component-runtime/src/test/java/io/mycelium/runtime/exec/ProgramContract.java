@@ -216,9 +216,10 @@ abstract class ProgramContract {
         .contains("failed: [invalid-result]", ">&2", "$MYCELIUM_OUTPUTS")
         .doesNotContain("made-up");
 
-    ProgramFixture.Attempt large = node.run("seq 30000; " + print);
+    ProgramFixture.Attempt large =
+        node.run("echo kept >$MYCELIUM_OUTPUTS/work; seq 30000; " + print);
     assertThat(large.text()).startsWith("failed: [invalid-result]");
-    assertThat(large.folders().outputFiles()).isEmpty();
+    assertThat(large.folders().outputs().toFile().list()).containsExactly("work");
 
     node.items.add("second");
     assertThat(node.run(print).text()).startsWith("failed: [invalid-result]");
