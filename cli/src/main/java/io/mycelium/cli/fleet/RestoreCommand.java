@@ -39,7 +39,7 @@ public final class RestoreCommand extends FleetCommand {
   private static final String REPEATED_WORK =
       "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
   private static final String UNDONE_REVOCATIONS =
-      "; revocations and erasures since the backup are undone, so repeat them";
+      "; revocations and erasures since the backup are undone, so repeat them, and also each 'secret set' and 'secret remove'";
   private static final String NEW_CHECKPOINTS =
       "; this machine's earlier checkpoints are not restored, so 'audit verify' shows a change before now only by the checkpoints of other members, an earlier export or a witness";
   private static final String OLDER_JOURNAL =

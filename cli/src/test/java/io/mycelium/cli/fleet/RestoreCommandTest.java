@@ -116,6 +116,11 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void restore_saysToRepeatTheChangesOfSecrets(@TempDir Path temp) {
+    assertThat(restored(found(temp), temp.resolve("new"))).contains("secret set", "secret remove");
+  }
+
+  @Test
   void restore_holdsTheFleet_untilItsOwnerEndsThat(@TempDir Path temp) {
     FleetDirectory fleet = found(temp);
     Path target = temp.resolve("new");

@@ -73,7 +73,7 @@ final class HoldWatch {
                 ProblemCode.RESTORE_HELD,
                 "fleet",
                 "the journal was restored or has lost events, so schedules, webhooks, API tokens and join tokens wait",
-                "unless this is a rehearsal, repeat the revocations, erasures and changes of schedules that were lost, and run '%s' as the owner of a member's fleet directory"
+                "unless this is a rehearsal, repeat the revocations, erasures and changes of secrets and schedules that were lost, and run '%s' as the owner of a member's fleet directory"
                     .formatted(RestoreHold.COMMAND)))
         : List.of();
   }
