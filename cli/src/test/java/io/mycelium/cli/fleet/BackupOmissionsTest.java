@@ -23,4 +23,13 @@ final class BackupOmissionsTest {
     assertThat(BackupCommand.neverIncluded(root, true))
         .anyMatch(line -> line.contains("k3s in " + data));
   }
+
+  @Test
+  void neverIncluded_saysWhichVolumesCanBeExported(@TempDir Path root) {
+    assertThat(BackupCommand.neverIncluded(root, true))
+        .filteredOn(line -> line.contains("volume export"))
+        .singleElement()
+        .asString()
+        .contains("of storage-management");
+  }
 }

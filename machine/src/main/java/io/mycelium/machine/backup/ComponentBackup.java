@@ -179,7 +179,13 @@ public final class ComponentBackup implements Closeable {
       // The component has not run since the restore.
       pack(instance, restored);
     } else if (Files.notExists(archive(instance)) && hasFiles(data)) {
-      mention(instance, "the version that ran last offers no backup");
+      // Only the folder of a resident's volumes has this character in its name.
+      mention(
+          instance,
+          instance.component().contains("@")
+              ? "no backup has the volumes of a resident's image; copy nodes/NODE/data/%s while the node is stopped"
+                  .formatted(instance.component())
+              : "the version that ran last offers no backup");
     }
   }
 

@@ -115,6 +115,21 @@ final class ComponentBackupTest {
   }
 
   @Test
+  void volumesOfAnImage_areLeftOut_withTheFolderToCopy() throws Exception {
+    FleetDirectory fleet = FleetDirectory.openOrFound(temp.resolve("fleet"), CLOCK, RANDOM);
+    fleet.admit("node-1", CLOCK, RANDOM);
+    write(fleet, "node-1/data/app@db/%2Fdata/rows", "");
+
+    try (ComponentBackup components = new ComponentBackup(fleet)) {
+      assertThat(components.collect(new FakeNodes(fleet)))
+          .singleElement()
+          .asString()
+          .contains("volumes of a resident's image", "copy nodes/NODE/data/app@db")
+          .doesNotContain("offers no backup");
+    }
+  }
+
+  @Test
   void nodes_ofAFleetOfOne_areSingular() {
     assertThat(FleetBackup.nodes(1)).isEqualTo("1 node");
   }

@@ -84,6 +84,25 @@ final class ResidentStateTest {
     assertThat(problems(false)).hasSize(1);
   }
 
+  private String remedy() {
+    return ResidentState.of(
+            DB, (_, question) -> Optional.of(ResidentState.serve(node, false, question)))
+        .getFirst()
+        .problem()
+        .remedy();
+  }
+
+  @Test
+  void remedy_ofAVolume_isToCopyItsFolder() throws IOException {
+    Files.createFile(folder("app@db/%2Fdata").resolve("rows"));
+    assertThat(remedy())
+        .contains("copy nodes/NODE/data/app@db regularly", "backup-incomplete:resident/db")
+        .doesNotContain("mycelium.backup");
+
+    Files.createFile(folder("app").resolve("rows"));
+    assertThat(remedy()).contains("data/app@db and nodes/NODE/data/app regularly");
+  }
+
   @Test
   void silentNode_onlyKeepsAListedProblem() {
     assertThat(ResidentState.of(DB, (_, _) -> Optional.empty()))
