@@ -247,8 +247,9 @@ final class JourneyEndToEnd {
     assertImageRuns();
     assertThat(runPipeline()).contains("count: 5 reused", "total: 1 reused");
     assertThat(privateFiles()).isEmpty();
-    // The test does not control how full the machine's disk is.
-    run("mycelium config set problems.ignore disk-low");
+    // The test does not control how full the machine's disk is. The schedule's program has the
+    // files of 'tick' in its state folder on the worker.
+    run("mycelium config set problems.ignore disk-low,backup-incomplete:schedule/minutely");
     eventually(() -> run("mycelium status --strict"));
   }
 

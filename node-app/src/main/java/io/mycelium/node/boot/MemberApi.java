@@ -46,7 +46,7 @@ import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.notify.NotifyWiring;
 import io.mycelium.node.problem.ProblemBoard;
-import io.mycelium.node.problem.ResidentState;
+import io.mycelium.node.problem.UnsavedState;
 import io.mycelium.node.proof.FleetSboms;
 import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.proof.SharedTree;
@@ -260,8 +260,8 @@ final class MemberApi implements AutoCloseable {
         dashboard.shared()::serve,
         MemberChecks.ROUTE,
         _ -> checks.serve(),
-        ResidentState.ROUTE,
-        request -> ResidentState.serve(context.folders(), false, request),
+        UnsavedState.ROUTE,
+        request -> UnsavedState.serve(context.folders(), false, request),
         LocalErasure.ROUTE,
         features.agent.erasure()::serve,
         NodeAuthority.ROUTE,

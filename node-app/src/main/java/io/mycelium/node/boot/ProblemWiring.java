@@ -7,6 +7,7 @@ import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.QueueLimits;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.release.Publication;
@@ -37,7 +38,7 @@ import io.mycelium.node.problem.MemberFacts;
 import io.mycelium.node.problem.MemberProblems;
 import io.mycelium.node.problem.NodeProblems;
 import io.mycelium.node.problem.ProblemBoard;
-import io.mycelium.node.problem.ResidentState;
+import io.mycelium.node.problem.UnsavedState;
 import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.setting.SettingRules;
 import io.mycelium.node.wiring.NodeContext;
@@ -48,12 +49,15 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +133,7 @@ final class ProblemWiring {
     FleetTokens tokens = new FleetTokens(context.self().directory().root());
     EntityChecks entities = new EntityChecks(context, clock);
     entities.addTo(board, this::expected, tokens::all);
-    board.add("the state of residents", EVERY, () -> unsavedState(entities));
+    board.add("the state of residents and schedules", EVERY, () -> unsavedState(entities));
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
@@ -296,17 +300,22 @@ final class ProblemWiring {
     }
     NodeRelay relay = NodeRelay.of(context);
     Set<NodeId> reachable = relay.reachable();
-    return entities.describeResidents().stream()
-        .flatMap(
-            resident ->
-                ResidentState.of(
-                    resident,
-                    (node, question) ->
-                        reachable.contains(node)
-                            ? relay.call(node, question, STATE_LIMIT)
-                            : Optional.empty())
-                    .stream())
-        .toList();
+    BiFunction<NodeId, RelayEndpoint.Request, Optional<RelayEndpoint.Answer>> ask =
+        (node, question) ->
+            reachable.contains(node) ? relay.call(node, question, STATE_LIMIT) : Optional.empty();
+    Map<ComponentId, List<String>> schedules = new HashMap<>(entities.schedulesByComponent());
+    schedules
+        .keySet()
+        .retainAll(
+            bundles()
+                .filter(bundle -> bundle.traits().program())
+                .map(Publication::component)
+                .collect(Collectors.toSet()));
+    Set<NodeId> nodes = new HashSet<>(reachable);
+    expected().keySet().forEach(id -> nodes.add(new NodeId(id)));
+    List<Finding> found = new ArrayList<>(UnsavedState.ofSchedules(schedules, nodes, ask));
+    entities.describeResidents().forEach(each -> found.addAll(UnsavedState.of(each, ask)));
+    return found;
   }
 
   private List<Finding> ports() {

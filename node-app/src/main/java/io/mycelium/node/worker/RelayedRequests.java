@@ -15,7 +15,7 @@ import io.mycelium.node.erasure.LocalErasure;
 import io.mycelium.node.gateway.EnlistWiring;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.offline.StandingOrders;
-import io.mycelium.node.problem.ResidentState;
+import io.mycelium.node.problem.UnsavedState;
 import io.mycelium.node.rotation.NodeAuthority;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.InstantSource;
@@ -50,8 +50,7 @@ record RelayedRequests(
         int count = new UncopiedLogs(context.folders()).finished().size();
         reply.accept(new RelayEndpoint.Answer(DONE, Integer.toString(count)));
       }
-      case ResidentState.ROUTE ->
-          reply.accept(ResidentState.serve(context.folders(), true, request));
+      case UnsavedState.ROUTE -> reply.accept(UnsavedState.serve(context.folders(), true, request));
       case NodeAuthority.ROUTE -> reply.accept(authority.serve(request));
       case EnlistWiring.ROUTE -> enlist(request, reply);
       default -> reply.accept(new RelayRoutes(routes()).serve(request));

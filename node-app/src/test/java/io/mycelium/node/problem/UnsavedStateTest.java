@@ -14,11 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class ResidentStateTest {
+final class UnsavedStateTest {
   private static final Work WORK =
       new Work(
           "run",
@@ -44,13 +45,13 @@ final class ResidentStateTest {
 
   private final NodeFolders node;
 
-  ResidentStateTest(@TempDir Path root) {
+  UnsavedStateTest(@TempDir Path root) {
     node = new NodeFolders(root);
   }
 
   private List<String> problems(boolean isWorker) {
-    return ResidentState.of(
-            DB, (_, question) -> Optional.of(ResidentState.serve(node, isWorker, question)))
+    return UnsavedState.of(
+            DB, (_, question) -> Optional.of(UnsavedState.serve(node, isWorker, question)))
         .stream()
         .map(finding -> finding.problem().id())
         .toList();
@@ -85,8 +86,8 @@ final class ResidentStateTest {
   }
 
   private String remedy() {
-    return ResidentState.of(
-            DB, (_, question) -> Optional.of(ResidentState.serve(node, false, question)))
+    return UnsavedState.of(
+            DB, (_, question) -> Optional.of(UnsavedState.serve(node, false, question)))
         .getFirst()
         .problem()
         .remedy();
@@ -103,9 +104,32 @@ final class ResidentStateTest {
     assertThat(remedy()).contains("data/app@db and nodes/NODE/data/app regularly");
   }
 
+  private List<String> problemsOfSchedules() {
+    return UnsavedState.ofSchedules(
+            Map.of(new ComponentId("app"), List.of("hourly", "daily")),
+            List.of(DB.nodes().getFirst().node()),
+            (_, question) -> Optional.of(UnsavedState.serve(node, false, question)))
+        .stream()
+        .map(finding -> finding.problem().id())
+        .toList();
+  }
+
+  @Test
+  void stateOfAScheduledProgram_isAProblemOfEachSchedule_unlessItIsOffered() throws IOException {
+    Files.createFile(folder("app@db/%2Fdata").resolve("rows"));
+    assertThat(problemsOfSchedules()).isEmpty();
+
+    Files.createFile(folder("app").resolve("seen"));
+    assertThat(problemsOfSchedules())
+        .containsExactly("backup-incomplete:schedule/hourly", "backup-incomplete:schedule/daily");
+
+    var _ = folder("app/mycelium-backup");
+    assertThat(problemsOfSchedules()).isEmpty();
+  }
+
   @Test
   void silentNode_onlyKeepsAListedProblem() {
-    assertThat(ResidentState.of(DB, (_, _) -> Optional.empty()))
+    assertThat(UnsavedState.of(DB, (_, _) -> Optional.empty()))
         .singleElement()
         .matches(Finding::onlyKeeps);
   }

@@ -8,6 +8,7 @@ import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.settings.NodeFolders;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +16,14 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Gatherers;
 
-/** Finds the state of residents that no backup covers, by asking their nodes. */
-public final class ResidentState {
+/** Finds the state of residents and schedules that no backup covers, by asking their nodes. */
+public final class UnsavedState {
   /** The route between nodes; a node before version 0.5.0 refuses it. */
   public static final String ROUTE = "GET unsaved-state";
 
   private static final int ASKED_AT_ONCE = 64;
 
-  private ResidentState() {}
+  private UnsavedState() {}
 
   /** Answers which such state this node has. A worker has no backup. Blocks. */
   public static RelayEndpoint.Answer serve(
@@ -43,6 +44,24 @@ public final class ResidentState {
     List<NodeId> nodes = resident.nodes().stream().map(ResidentReply.NodeLine::node).toList();
     return survey(resident.rule().component(), resident.name(), nodes, ask)
         .findings("resident/" + resident.name());
+  }
+
+  /**
+   * The problems of schedules, whose runs may have left state on any of the nodes. Blocks.
+   *
+   * @param schedules the names of the schedules of each program
+   */
+  public static List<Finding> ofSchedules(
+      Map<ComponentId, List<String>> schedules,
+      Collection<NodeId> nodes,
+      BiFunction<NodeId, RelayEndpoint.Request, Optional<RelayEndpoint.Answer>> ask) {
+    List<Finding> found = new ArrayList<>();
+    schedules.forEach(
+        (program, names) -> {
+          Survey survey = survey(program, "", nodes, ask);
+          names.forEach(name -> found.addAll(survey.findings("schedule/" + name)));
+        });
+    return found;
   }
 
   private static Survey survey(
