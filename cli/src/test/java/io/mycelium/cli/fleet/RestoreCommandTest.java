@@ -121,6 +121,23 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void restoreAndCheck_nameTheStateThatTheBackupLeftOut(@TempDir Path temp) throws IOException {
+    FleetDirectory fleet = found(temp);
+    Path data = fleet.node("node-1").resolve("data");
+    for (String folder : List.of("watch", "app@db/%2Fdata", "app/mycelium-backup")) {
+      Files.createFile(Files.createDirectories(data.resolve(folder)).resolve("rows"));
+    }
+    Files.createDirectories(data.resolve("empty"));
+    String backup = temp + "/fleet.backup";
+    run(0, "backup", backup, "--data", fleet.root().toString());
+
+    String clauses =
+        "; with the files of app on node-1; without the files of app@db on node-1; without the files of watch on node-1;";
+    assertThat(run(0, "restore", "--check", backup)).contains(clauses);
+    assertThat(run(0, "restore", backup, "--data", temp + "/new")).contains(clauses);
+  }
+
+  @Test
   void restore_holdsTheFleet_untilItsOwnerEndsThat(@TempDir Path temp) {
     FleetDirectory fleet = found(temp);
     Path target = temp.resolve("new");

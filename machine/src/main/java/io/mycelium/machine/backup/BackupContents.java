@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The index of a backup: the last entry of its file, against which the others are checked.
@@ -31,9 +32,16 @@ import java.util.zip.ZipFile;
  * @param fleet the fleet's id
  * @param createdAt when it was taken
  * @param entries all other entries
+ * @param omitted the data folders that had files, and that it leaves out; null before version 0.5.0
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-record BackupContents(int format, int layout, String fleet, String createdAt, List<Entry> entries) {
+record BackupContents(
+    int format,
+    int layout,
+    String fleet,
+    String createdAt,
+    List<Entry> entries,
+    @Nullable List<ComponentBackup.Instance> omitted) {
   /** The version of a backup with shared files, and the newest that this program reads. */
   static final int FORMAT = 2;
 
@@ -140,11 +148,26 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
         nodes.computeIfAbsent(archive.group(2), _ -> new ArrayList<>()).add(archive.group(1));
       }
     }
+    return clauses("with", nodes);
+  }
+
+  /** A clause that names the state that the backup leaves out; empty for none. */
+  String omissions() {
+    Map<String, List<String>> nodes = new TreeMap<>();
+    if (omitted != null) {
+      for (ComponentBackup.Instance each : omitted) {
+        nodes.computeIfAbsent(each.component(), _ -> new ArrayList<>()).add(each.node());
+      }
+    }
+    return clauses("without", nodes);
+  }
+
+  private static String clauses(String preposition, Map<String, List<String>> nodes) {
     return nodes.entrySet().stream()
         .map(
             each ->
-                "; with the files of %s on %s"
-                    .formatted(each.getKey(), String.join(", ", each.getValue())))
+                "; %s the files of %s on %s"
+                    .formatted(preposition, each.getKey(), String.join(", ", each.getValue())))
         .collect(Collectors.joining());
   }
 

@@ -106,6 +106,21 @@ public final class ComponentBackup implements Closeable {
     return archives;
   }
 
+  /** The data folders that have files, and of which no archive was collected. */
+  static List<Instance> omitted(FleetDirectory fleet) {
+    List<Instance> omitted = new ArrayList<>();
+    for (String node : fleet.nodeNames()) {
+      for (Path data : list(ComponentArchives.data(fleet, node))) {
+        String name = String.valueOf(data.getFileName());
+        if (Files.notExists(staging(fleet).resolve(node).resolve(name + SUFFIX))
+            && hasFiles(data)) {
+          omitted.add(new Instance(node, name));
+        }
+      }
+    }
+    return omitted;
+  }
+
   /** Whether a backup contains all collected archives. */
   public boolean areIn(Path backup) throws IOException {
     try (ZipFile zip = new ZipFile(backup.toFile())) {

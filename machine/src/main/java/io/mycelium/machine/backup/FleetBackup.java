@@ -202,7 +202,8 @@ public final class FleetBackup {
               FleetDirectory.LAYOUT,
               fleet.fleet(),
               createdAt,
-              entries);
+              entries,
+              ComponentBackup.omitted(fleet));
       contents.check();
       zip.putNextEntry(new ZipEntry(BackupContents.NAME));
       zip.write(Json.write(contents).getBytes(StandardCharsets.UTF_8));

@@ -62,7 +62,7 @@ public final class FleetRestore {
    * The description of a restored fleet.
    *
    * @param fleet its id, nodes and time
-   * @param components clauses on the files of its components
+   * @param components clauses on the files of components that it has and lacks
    * @param shared clauses on the shared files that it has and lacks
    */
   public record Restored(String fleet, String components, String shared) {
@@ -103,7 +103,8 @@ public final class FleetRestore {
       }
       LastBackup.record(staging, Instant.parse(contents.createdAt()), backup);
       target.moveIn(staging);
-      return new Restored(restored, BackupContents.components(contents.entries()), files);
+      return new Restored(
+          restored, BackupContents.components(contents.entries()) + contents.omissions(), files);
     } catch (WardenException | IllegalStateException e) {
       throw new WardenException("%s can't be restored: %s".formatted(backup, e.getMessage()), e);
     }

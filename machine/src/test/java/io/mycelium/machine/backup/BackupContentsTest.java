@@ -1,7 +1,10 @@
 package io.mycelium.machine.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.mycelium.fleet.api.Json;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,7 +20,17 @@ final class BackupContentsTest {
             .map(name -> new BackupContents.Entry(name, 0, ""))
             .toList();
 
-    assertThatCode(new BackupContents(1, 1, "fleet", "", entries)::check)
+    assertThatCode(new BackupContents(1, 1, "fleet", "", entries, List.of())::check)
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void contents_thatRecordNoOmissions_nameNone() throws IOException {
+    String index =
+        """
+        {"format": 1, "layout": 1, "fleet": "f", "createdAt": "", "entries": []}
+        """;
+
+    assertThat(Json.MAPPER.readValue(index, BackupContents.class).omissions()).isEmpty();
   }
 }

@@ -333,7 +333,8 @@ final class FleetBackupTest {
                     contents.layout(),
                     contents.fleet(),
                     contents.createdAt(),
-                    listed))
+                    listed,
+                    contents.omitted()))
             .getBytes(StandardCharsets.UTF_8));
     write(entries);
     assertRefused("another fleet");
