@@ -182,7 +182,7 @@ public final class BackupCommand extends FleetCommand {
           "the inputs, outputs and logs of tasks: copy the folder nodes/NODE/files of each node; a schedule has them with --files");
     }
     leftOut.add(
-        "the data of any volumes of storage-management: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
+        "the data of any replicated volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
     FleetDirectory.open(data).stream()
         .flatMap(here -> here.nodeNames().stream().map(here::node))
         .map(node -> node.resolve("k3s/data"))
