@@ -30,6 +30,6 @@ final class BackupOmissionsTest {
         .filteredOn(line -> line.contains("volume export"))
         .singleElement()
         .asString()
-        .contains("of storage-management");
+        .contains("replicated volumes");
   }
 }
