@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Replaces files so that a reader finds the old content or the new one, never a part. Nothing is
@@ -12,6 +14,8 @@ import java.nio.file.StandardCopyOption;
 public final class AtomicFile {
   /** The suffix of a file that {@link #replace} has not finished. */
   public static final String DRAFT_SUFFIX = ".new";
+
+  private static final Pattern SHARED_DRAFT = Pattern.compile("\\.(\\d{1,9})\\.partial$");
 
   private AtomicFile() {}
 
@@ -35,6 +39,12 @@ public final class AtomicFile {
     } finally {
       Files.deleteIfExists(draft);
     }
+  }
+
+  /** Whether a file is a draft of {@link #replaceShared} whose process does not run here. */
+  public static boolean isAbandoned(Path file) {
+    Matcher draft = SHARED_DRAFT.matcher(file.toString());
+    return draft.find() && ProcessHandle.of(Long.parseLong(draft.group(1))).isEmpty();
   }
 
   private static void replaceFrom(Path draft, Path file, Content content) throws IOException {

@@ -43,7 +43,7 @@ public sealed interface AppendResult {
     OUTDATED,
     /** A statement that refers to an index beyond the end of the log. */
     FROM_THE_FUTURE,
-    /** The root can't publish; it only delegates. */
+    /** A root key publishes, and is not a first root that has delegated the name to itself. */
     ROOT_CANNOT_PUBLISH,
     /** The key may not sign for a component of this name. */
     NAME_NOT_DELEGATED,

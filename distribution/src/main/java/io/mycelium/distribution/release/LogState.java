@@ -133,7 +133,10 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   }
 
   private Verdict publish(Told told, ReleaseStatement.Publish publish) {
-    if (authority.root().isAmong(told.signers())) {
+    boolean hasDelegatedToItself =
+        authority.root().version() == 1
+            && authority.trust().allows(authority.fleet(), publish.component());
+    if (authority.root().isAmong(told.signers()) && !hasDelegatedToItself) {
       return refused(
           Reason.ROOT_CANNOT_PUBLISH, "the root key only delegates; publish with a delegated key");
     }

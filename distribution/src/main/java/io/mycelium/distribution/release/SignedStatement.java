@@ -54,6 +54,12 @@ public record SignedStatement(byte[] cose) {
     return StatementCodec.decode(message.payload()).statement();
   }
 
+  /** Whether the statement claims to be signed by the first root key of its fleet. */
+  public boolean claimsFirstRoot() {
+    CoseSign message = CoseSign.parse(cose, StatementCodec.CONTENT_TYPE, StatementCodec.MAX_BYTES);
+    return message.claimedSigners().contains(StatementCodec.decode(message.payload()).fleet());
+  }
+
   /** The number of bytes. */
   int length() {
     return cose.length;

@@ -4,6 +4,7 @@ import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -39,7 +40,10 @@ public final class DirectoryTarget implements BundleTarget {
     AtomicFile.replaceShared(
         target,
         draft -> {
-          Files.copy(file, draft);
+          // Through a stream, so that the copy lacks the permissions of a temporary file.
+          try (InputStream in = Files.newInputStream(file)) {
+            Files.copy(in, draft);
+          }
           DurableFile.force(draft);
         });
   }

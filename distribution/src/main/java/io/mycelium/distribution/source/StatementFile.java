@@ -75,6 +75,14 @@ public final class StatementFile {
     }
   }
 
+  /** The root key that a file claims to begin with. */
+  static PublicKeySet firstKey(Path file) throws IOException {
+    try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+      in.skipNBytes(MAGIC.length);
+      return PublicKeySet.decode(readRecord(file, in, PublicKeySet.MAX_BYTES));
+    }
+  }
+
   private static byte[] readRecord(Path file, DataInputStream in, int maxBytes) throws IOException {
     int length = in.readInt();
     if (length < 1 || length > maxBytes) {
