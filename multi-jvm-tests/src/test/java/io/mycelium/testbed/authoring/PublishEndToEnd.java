@@ -73,7 +73,10 @@ final class PublishEndToEnd {
     Path folder = program("open", "[pwd]");
     String warning = "no programs run on node-1:";
     String[] remedies = {"apt install bubblewrap", "mycelium.programs.sandbox = auto"};
-    assertThat(verbs.done("status")).doesNotContain(warning);
+    // The status may be 1, since another test revokes a bundle of this fleet.
+    assertThat(verbs.execute(List.of("status")).output())
+        .contains("2 of 2 up")
+        .doesNotContain(warning);
     Path home = Files.createDirectories(fleet.work().resolve("bare"));
     Files.writeString(
         home.resolve("token"), verbs.done("token", "create", "far", "--role", "admin"));

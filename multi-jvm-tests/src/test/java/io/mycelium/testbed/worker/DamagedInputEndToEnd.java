@@ -86,7 +86,9 @@ final class DamagedInputEndToEnd {
     for (int size : new int[] {100, 2 << 20}) {
       Path input = Files.writeString(fleet.work().resolve("in.txt"), "x".repeat(size));
       // A check follows no link, so this gives a real error of the system, also to root.
-      Path copy = Files.createSymbolicLink(storeAndDeleteTheCopy(input), input);
+      // The node sets the times of the link's target, which therefore must not be the input.
+      Path target = Files.copy(input, input.resolveSibling("target-" + size));
+      Path copy = Files.createSymbolicLink(storeAndDeleteTheCopy(input), target);
       String[] run = {"run", "show", "main", "--file", input.toString(), "--on", "node-1"};
       verbs.refused(run);
 
