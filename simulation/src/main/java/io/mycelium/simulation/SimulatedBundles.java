@@ -4,7 +4,8 @@ import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.fetch.Wanted;
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.instance.Download;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 /** The bundle cache of a node, which keeps nothing beyond its use. */
 record SimulatedBundles(Machine machine, Faults faults, BundleUses uses) implements Bundles {
   @Override
-  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Bundles.Progress progress) {
+  public Optional<BundleEvidence> fetch(Wanted wanted, Bundles.Progress progress) {
     Digest root = wanted.root();
     if (machine.bundles.containsKey(root)) {
       return Optional.empty();
@@ -35,7 +36,7 @@ record SimulatedBundles(Machine machine, Faults faults, BundleUses uses) impleme
     progress.verifying();
     machine.bundles.put(root, wanted);
     return Optional.of(
-        new AgentReport.BundleEvidence(
+        new BundleEvidence(
             root, root, KeyId.of(root), "allowed", List.of(), SimulatedReleases.BYTES, 1, 1, 0));
   }
 
@@ -52,10 +53,10 @@ record SimulatedBundles(Machine machine, Faults faults, BundleUses uses) impleme
   }
 
   @Override
-  public List<AgentReport.Holding> holdings(ComponentId component) {
+  public List<CachedVersion> holdings(ComponentId component) {
     return machine.bundles.values().stream()
         .filter(each -> each.component().equals(component))
-        .map(each -> new AgentReport.Holding(each.version(), each.root(), SimulatedReleases.BYTES))
+        .map(each -> new CachedVersion(each.version(), each.root(), SimulatedReleases.BYTES))
         .toList();
   }
 

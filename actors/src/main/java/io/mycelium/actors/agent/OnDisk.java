@@ -4,6 +4,7 @@ import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Set;
 
 /** The part of a component's inventory that is read from the disk. */
 record OnDisk(
-    List<AgentReport.Holding> holdings, Set<Digest> roots, Optional<AgentReport.EndedNode> ended) {
+    List<CachedVersion> holdings, Set<Digest> roots, Optional<AgentReport.EndedNode> ended) {
   /** Reads the disk; blocks. */
   static OnDisk of(ComponentId component, Bundles bundles, LastEnd lastEnd) {
     return new OnDisk(bundles.holdings(component), bundles.roots(), lastEnd.take(component));

@@ -13,7 +13,7 @@ import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.AgentReport.Stage;
+import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;
@@ -175,7 +175,7 @@ final class SlotLifecycle<M> {
 
     @Override
     public void refuse(SlotKey key, String reason) {
-      onFailed(key, new AgentReport.LoadFailed(key.generation(), Stage.MEMORY, reason, false));
+      onFailed(key, new AgentReport.LoadFailed(key.generation(), LoadStage.MEMORY, reason, false));
     }
 
     @Override
@@ -243,7 +243,7 @@ final class SlotLifecycle<M> {
     onFailed(
         key,
         slot.runner == null
-            ? new AgentReport.LoadFailed(key.generation(), Stage.LOAD, reason, true)
+            ? new AgentReport.LoadFailed(key.generation(), LoadStage.LOAD, reason, true)
             : new AgentReport.Died(key.generation(), reason));
   }
 

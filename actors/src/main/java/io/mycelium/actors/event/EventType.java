@@ -15,20 +15,20 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 public @interface EventType {
   /** For example {@code component.lease-granted}. */
-  String name();
+  public String name();
 
   /** From 1; raised when the fields change. */
-  int version() default 1;
+  public int version() default 1;
 
-  /** The version of an {@link Extensible} event without its added fields; 0 for other events. */
-  int baseVersion() default 0;
+  /** The version of an {@code Extensible} event without its added fields; 0 for other events. */
+  public int baseVersion() default 0;
 
   /**
    * For a state: its last version that lacks facts which only the events have. The entity recovers
    * from its events instead of such a snapshot.
    */
-  int replayedUpTo() default 0;
+  public int replayedUpTo() default 0;
 
   /** Whether the event opens or closes its entity. */
-  Openness openness() default Openness.UNCHANGED;
+  public Openness openness() default Openness.UNCHANGED;
 }

@@ -1,5 +1,8 @@
 package io.mycelium.actors.event;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -9,6 +12,9 @@ import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
+import io.mycelium.actors.instance.Attempts;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -17,6 +23,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.KeyId;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -37,6 +44,8 @@ public final class IdModule extends SimpleModule {
     text(VersionRange.class, VersionRange::toString, VersionRange::parse);
     text(Digest.class, Digest::hex, Digest::ofHex);
     text(KeyId.class, KeyId::hex, KeyId::new);
+    setMixInAnnotation(Attempts.class, AttemptsAsList.class);
+    setMixInAnnotation(UpdatePolicy.class, StoredPolicy.class);
   }
 
   @Override
@@ -51,6 +60,23 @@ public final class IdModule extends SimpleModule {
     addDeserializer(type, new Reader<>(type, read));
     addKeySerializer(type, new KeyWriter<>(type, write));
     addKeyDeserializer(type, new KeyReader<>(type, read));
+  }
+
+  /** The annotations of {@link Attempts}, whose module has no Jackson. */
+  interface AttemptsAsList {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Attempts of(List<LeaseHolder> oldestFirst) {
+      return Attempts.of(oldestFirst);
+    }
+
+    @JsonValue
+    List<LeaseHolder> oldestFirst();
+  }
+
+  /** The same for {@link UpdatePolicy}, one of whose constants was first stored as another. */
+  enum StoredPolicy {
+    @JsonProperty("NEWEST")
+    ALWAYS
   }
 
   private static final class Writer<T> extends StdScalarSerializer<T> {

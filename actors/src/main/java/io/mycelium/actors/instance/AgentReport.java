@@ -3,7 +3,6 @@ package io.mycelium.actors.instance;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
-import io.mycelium.distribution.trust.KeyId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -31,7 +30,7 @@ public sealed interface AgentReport extends ComponentCommand {
    *
    * @param evidence why the bundle was accepted; null if it was already cached
    */
-  record Fetched(Holding holding, @Nullable BundleEvidence evidence) implements AgentReport {}
+  record Fetched(CachedVersion holding, @Nullable BundleEvidence evidence) implements AgentReport {}
 
   /**
    * An {@link AgentCommand.Fetch} has failed.
@@ -93,7 +92,7 @@ public sealed interface AgentReport extends ComponentCommand {
   record DeferAnswered(long generation, Version next, long deferMs) implements AgentReport {}
 
   /** The slot could not be loaded. */
-  record LoadFailed(long generation, Stage stage, String reason, boolean retryable)
+  record LoadFailed(long generation, LoadStage stage, String reason, boolean retryable)
       implements AgentReport {
     /** Limits the text. */
     public LoadFailed {
@@ -142,7 +141,7 @@ public sealed interface AgentReport extends ComponentCommand {
    * @param writer that of the order; 0 from a node of version 0.2.0
    */
   record InventoryIs(
-      List<LoadedSlot> loaded, List<Holding> holdings, Set<Digest> roots, long writer)
+      List<LoadedSlot> loaded, List<CachedVersion> holdings, Set<Digest> roots, long writer)
       implements AgentReport {
     /** Copies the lists; a node of an earlier build names only its holdings. */
     public InventoryIs {
@@ -152,63 +151,16 @@ public sealed interface AgentReport extends ComponentCommand {
     }
 
     /** The inventory of a disk that has no other bundles. */
-    public InventoryIs(List<LoadedSlot> loaded, List<Holding> holdings) {
+    public InventoryIs(List<LoadedSlot> loaded, List<CachedVersion> holdings) {
       this(loaded, holdings, rootsOf(holdings), 0);
     }
 
-    private static Set<Digest> rootsOf(List<Holding> holdings) {
-      return holdings.stream().map(Holding::root).collect(Collectors.toSet());
+    private static Set<Digest> rootsOf(List<CachedVersion> holdings) {
+      return holdings.stream().map(CachedVersion::root).collect(Collectors.toSet());
     }
-  }
-
-  /** The stage at which a load failed. */
-  enum Stage {
-    /** Before the bundle was on disk. */
-    FETCH,
-    /** With the bundle on disk: in linking or in the component's own start. */
-    LOAD,
-    /** With the bundle on disk: all memory for components is in use. */
-    MEMORY,
-    /**
-     * Before or after the bundle was on disk: this node is not allowed to have it, or has no key to
-     * decrypt it. Until an operator changes that, other nodes are the better choice.
-     */
-    UNENTITLED
   }
 
   /** A loaded slot that can run tasks. */
   record LoadedSlot(
       long generation, Version version, ActorRef<RunnerCommand> runner, long memoryBytes) {}
-
-  /** A complete, verified bundle on disk. */
-  record Holding(Version version, Digest root, long contentBytes) {}
-
-  /**
-   * The evidence on which a bundle was accepted.
-   *
-   * @param root the root digest of its content
-   * @param envelope the digest of its signed manifest
-   * @param key the publisher's key
-   * @param verdict the verdict of the policy
-   * @param sources bytes per source; empty when nothing had to be fetched
-   * @param contentBytes the size of the content
-   * @param durationMs the time from the command to the verdict
-   * @param boundMs the time that all sources together would have needed, see {@link Download}
-   * @param duplicateBytes the bytes that were received twice
-   */
-  record BundleEvidence(
-      Digest root,
-      Digest envelope,
-      KeyId key,
-      String verdict,
-      List<SourceBytes> sources,
-      long contentBytes,
-      long durationMs,
-      long boundMs,
-      long duplicateBytes) {
-    /** Copies the list. */
-    public BundleEvidence {
-      sources = List.copyOf(sources);
-    }
-  }
 }

@@ -1,7 +1,5 @@
 package io.mycelium.actors.instance;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.PersistentMap;
 import java.util.List;
@@ -33,7 +31,6 @@ public final class Attempts {
   }
 
   /** The record of these attempts, given oldest first. */
-  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static Attempts of(List<LeaseHolder> oldestFirst) {
     Attempts attempts = NONE;
     for (LeaseHolder each : oldestFirst) {
@@ -43,7 +40,6 @@ public final class Attempts {
   }
 
   /** All attempts, oldest first. */
-  @JsonValue
   public List<LeaseHolder> oldestFirst() {
     return byAge.values();
   }

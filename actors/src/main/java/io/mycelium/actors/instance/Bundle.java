@@ -65,7 +65,7 @@ public record Bundle(
     return new Bundle(version, newRoot, phase, detail, failures, retryAtEpochMs, yanked, lasting);
   }
 
-  Bundle failed(Phase next, String because, long retryAt, boolean forGood) {
+  public Bundle failed(Phase next, String because, long retryAt, boolean forGood) {
     return new Bundle(version, root, next, because, failures + 1, retryAt, yanked, forGood);
   }
 

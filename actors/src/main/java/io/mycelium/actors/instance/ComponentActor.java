@@ -295,7 +295,7 @@ public final class ComponentActor
 
   private Decision<ComponentEvent, ComponentState> acquire(
       PendingEvents draft, ComponentCommand.Acquire acquire) {
-    LeaseReply.Asked asked = new LeaseReply.Asked(id.component(), acquire.holder());
+    LeaseRequest.Asked asked = new LeaseRequest.Asked(id.component(), acquire.holder());
     if (!node.atHome()) {
       return node.away(draft.state(), acquire, asked);
     }
@@ -323,7 +323,7 @@ public final class ComponentActor
   private LeaseRequest request(ComponentCommand.Acquire acquire) {
     return new LeaseRequest(
         acquire.range(),
-        new LeaseReply.Asked(id.component(), acquire.holder()),
+        new LeaseRequest.Asked(id.component(), acquire.holder()),
         acquire.incarnation(),
         acquire.suspicion(),
         acquire.adopted());

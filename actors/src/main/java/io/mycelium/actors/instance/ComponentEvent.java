@@ -7,7 +7,7 @@ import io.mycelium.distribution.bundle.Isolation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The events of {@link ComponentActor}; each carries its evidence. */
+/** The events of an instance, which is one component on one node; each carries its evidence. */
 public sealed interface ComponentEvent {
 
   /** The {@code NodeActor} has listed this instance; always the first event. */
@@ -45,8 +45,7 @@ public sealed interface ComponentEvent {
 
   /** A bundle is on disk, authentic and allowed. */
   @EventType(name = "component.bundle-cached", version = 2)
-  record BundleCached(Version version, AgentReport.BundleEvidence evidence)
-      implements ComponentEvent {}
+  record BundleCached(Version version, BundleEvidence evidence) implements ComponentEvent {}
 
   /** The node's inventory has a bundle that the instance had not recorded. */
   @EventType(name = "component.bundle-found")
@@ -108,7 +107,7 @@ public sealed interface ComponentEvent {
   record LoadFailed(
       Version version,
       long generation,
-      AgentReport.Stage stage,
+      LoadStage stage,
       String reason,
       boolean retryable,
       long retryAtEpochMs)

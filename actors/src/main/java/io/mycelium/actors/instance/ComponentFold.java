@@ -310,7 +310,7 @@ final class ComponentFold {
   private void fail(ComponentEvent.LoadFailed failed) {
     end(failed.generation(), Slot.Phase.UNLOADED, failed.reason());
     if (isInProcess(failed.generation())) {
-      if (failed.stage() == AgentReport.Stage.LOAD && !failed.retryable()) {
+      if (failed.stage() == LoadStage.LOAD && !failed.retryable()) {
         // Only some attempt asked for the process tier, so the release stays usable for all others.
         bundle(failed.version(), Bundle::used);
         return;
@@ -330,8 +330,8 @@ final class ComponentFold {
                 },
                 failed.reason(),
                 failed.retryAtEpochMs(),
-                failed.stage() == AgentReport.Stage.UNENTITLED
-                    || (!failed.retryable() && failed.stage() != AgentReport.Stage.MEMORY)));
+                failed.stage() == LoadStage.UNENTITLED
+                    || (!failed.retryable() && failed.stage() != LoadStage.MEMORY)));
   }
 
   private void end(long of, Slot.Phase phase, String detail) {

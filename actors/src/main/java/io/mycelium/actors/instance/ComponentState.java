@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The state of {@link ComponentActor}. A slot's reference count is the number of its leases and is
- * stored nowhere else.
+ * The state of an instance. A slot's reference count is the number of its leases and is stored
+ * nowhere else.
  *
  * @param incarnation the node's latest known incarnation; 0 before the first
  * @param lost the last incarnation that is known to be lost; 0 for none
@@ -51,7 +51,7 @@ public record ComponentState(
   /** The most bundles that are recorded, and the most that are fetched without a slot. */
   public static final int MAX_BUNDLES = 64;
 
-  static final int MAX_REMEMBERED_SLOTS = 16;
+  public static final int MAX_REMEMBERED_SLOTS = 16;
   static final int MAX_REMEMBERED_REFUSALS = 64;
 
   /** Before the first event. */
@@ -92,11 +92,11 @@ public record ComponentState(
   }
 
   /** Whether the incarnation under which the lease was granted has ended. */
-  boolean hasEndedUnder(Lease lease) {
+  public boolean hasEndedUnder(Lease lease) {
     return hasEnded(lease.incarnation());
   }
 
-  boolean hasEnded(long ofIncarnation) {
+  public boolean hasEnded(long ofIncarnation) {
     return ofIncarnation < incarnation || ofIncarnation <= lost;
   }
 
@@ -146,7 +146,7 @@ public record ComponentState(
   }
 
   /** The leases of all attempts of a task. */
-  List<Lease> leasesOf(TaskId task) {
+  public List<Lease> leasesOf(TaskId task) {
     return Leases.of(leases).ofTask(task);
   }
 
@@ -168,7 +168,7 @@ public record ComponentState(
   }
 
   /** Whether one more cached bundle can be recorded without dropping another. */
-  boolean hasRoom() {
+  public boolean hasRoom() {
     return bundles.stream().filter(bundle -> !bundle.phase().isAbsent()).count() < MAX_BUNDLES;
   }
 

@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
  * are stored. Which slots may be asked, were asked and have agreed is kept in memory only, so they
  * are asked again after a recovery.
  */
-final class Deferring {
+public final class Deferring {
   /** How long to wait for an answer; the node agent answers for a slot that does not. */
-  static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  public static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   private final LongSupplier nowEpochMs;
   private final LongSupplier nanos;
@@ -31,7 +31,7 @@ final class Deferring {
   record Replacement(long generation, Version to) {}
 
   /** The decision on a replacement. */
-  sealed interface Verdict {
+  public sealed interface Verdict {
     /** The slot is replaced; the reason is human-readable, and empty in the usual case. */
     record Go(String because) implements Verdict {}
 
@@ -44,13 +44,13 @@ final class Deferring {
 
   private static final Verdict GO = new Verdict.Go("");
 
-  Deferring(LongSupplier nowEpochMs, LongSupplier nanos) {
+  public Deferring(LongSupplier nowEpochMs, LongSupplier nanos) {
     this.nowEpochMs = nowEpochMs;
     this.nanos = nanos;
   }
 
   /** The slot wants to be asked. */
-  void mayDefer(long generation) {
+  public void mayDefer(long generation) {
     mayDefer.add(generation);
   }
 
@@ -99,7 +99,7 @@ final class Deferring {
    * Decides on a replacement. Only an update to a newer version can be deferred, never a rollback
    * or a pin. A yanked version drains before this is called.
    */
-  static Verdict decide(
+  public static Verdict decide(
       Slot slot, Releases.Choice.Take take, Optional<Deferral> last, Heard heard, long nowEpochMs) {
     Version to = take.release().version();
     if (take.only() || to.compareTo(slot.version()) <= 0) {
@@ -124,33 +124,31 @@ final class Deferring {
   }
 
   /** Whether to send the question; false while its answer is awaited. */
-  boolean asks(Verdict.Ask question) {
+  public boolean asks(Verdict.Ask question) {
     return askedAtNanos.putIfAbsent(
             new Replacement(question.slot().generation(), question.to()), nanos.getAsLong())
         == null;
   }
 
   /** Takes a slot's answer, and drafts the deferral if the slot asks for one and still may. */
-  void answered(PendingEvents draft, AgentReport.DeferAnswered answer) {
-    Replacement replacement = new Replacement(answer.generation(), answer.next());
+  public void answered(PendingEvents draft, long generation, Version next, long deferMs) {
+    Replacement replacement = new Replacement(generation, next);
     ComponentState state = draft.state();
     mayDefer.retainAll(state.slots().stream().map(Slot::generation).toList());
     agreed.removeIf(is -> state.slot(is.generation()).isEmpty());
     boolean isAsked = askedAtNanos.remove(replacement) != null;
-    Optional<Slot> slot =
-        state.slot(answer.generation()).filter(is -> is.phase() == Slot.Phase.ACTIVE);
+    Optional<Slot> slot = state.slot(generation).filter(is -> is.phase() == Slot.Phase.ACTIVE);
     if (!isAsked || slot.isEmpty()) {
       return;
     }
     long now = nowEpochMs.getAsLong();
     long until =
         Math.min(
-            now + Math.min(answer.deferMs(), Component.MAX_DEFER.toMillis()),
-            state.deferral(answer.generation()).map(Deferral::endEpochMs).orElse(Long.MAX_VALUE));
+            now + Math.min(deferMs, Component.MAX_DEFER.toMillis()),
+            state.deferral(generation).map(Deferral::endEpochMs).orElse(Long.MAX_VALUE));
     if (until > now) {
       draft.add(
-          new ComponentEvent.UpdateDeferred(
-              slot.get().version(), answer.generation(), answer.next(), now, until));
+          new ComponentEvent.UpdateDeferred(slot.get().version(), generation, next, now, until));
     } else {
       agreed.add(replacement);
     }

@@ -35,7 +35,7 @@ public record Download(
   }
 
   /** A download that has succeeded. */
-  static Download ended(Version version, AgentReport.BundleEvidence evidence) {
+  public static Download ended(Version version, BundleEvidence evidence) {
     return new Download(
         version,
         evidence.contentBytes(),

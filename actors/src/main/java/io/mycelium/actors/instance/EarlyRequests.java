@@ -28,8 +28,8 @@ final class EarlyRequests {
     acquire.replyTo().tell(LeaseReply.Preparing.of(asked(acquire), phase));
   }
 
-  private LeaseReply.Asked asked(ComponentCommand.Acquire acquire) {
-    return new LeaseReply.Asked(component, acquire.holder());
+  private LeaseRequest.Asked asked(ComponentCommand.Acquire acquire) {
+    return new LeaseRequest.Asked(component, acquire.holder());
   }
 
   /** Resends all kept requests to the instance, in their order. */

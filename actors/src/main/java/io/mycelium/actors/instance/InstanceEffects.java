@@ -161,7 +161,7 @@ final class InstanceEffects {
         // A failed load may have left a bundle that nothing will use.
         redriveRemoval(state);
         // A failure caused by this node alone does not count against the release.
-        boolean passes = failed.stage() == AgentReport.Stage.LOAD && failed.retryable();
+        boolean passes = failed.stage() == LoadStage.LOAD && failed.retryable();
         if (!passes && !LoadDecisions.isOfNode(failed.stage(), failed.reason())) {
           observed(failed.version(), false, null, "load: " + failed.reason());
         }
@@ -314,7 +314,9 @@ final class InstanceEffects {
                 "asking %s whether it can be replaced by %s"
                     .formatted(question.slot().version(), question.to())));
       }
-      case LeaseVerdict.Refuse refusal -> replyTo.tell(refusal.to(request.asked()));
+      case LeaseVerdict.Refuse(var reason, boolean retryable, var kind, boolean versionLimit) ->
+          replyTo.tell(
+              new LeaseReply.Refused(request.asked(), reason, retryable, kind, versionLimit));
     }
   }
 
@@ -387,7 +389,10 @@ final class InstanceEffects {
     live.forEach(
         slot ->
             IsolationDecisions.works(
-                draft, slot, working.nanos(slot.generation(), now) / 1_000_000, settings.get()));
+                draft,
+                slot,
+                working.nanos(slot.generation(), now) / 1_000_000,
+                settings.get().retryMax()));
   }
 
   /** Unloads the slots that have had no lease for the idle grace period. */
@@ -409,7 +414,7 @@ final class InstanceEffects {
    * Resends the open commands, and unloads or removes the slots and bundles that the state does not
    * account for.
    */
-  void driveAgain(ComponentState state, Set<Long> loaded, List<AgentReport.Holding> holdings) {
+  void driveAgain(ComponentState state, Set<Long> loaded, List<CachedVersion> holdings) {
     state.liveSlots().forEach(slot -> order(slot, state));
     Preheating.open(state).forEach(bundle -> fetch(bundle.version(), bundle.root()));
     Reconciling.orphans(state, loaded).forEach(this::unload);

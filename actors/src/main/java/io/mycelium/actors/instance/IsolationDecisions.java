@@ -12,20 +12,19 @@ import java.time.Duration;
 import java.util.function.IntFunction;
 
 /** The rules by which a component's misbehavior raises its isolation and delays its next load. */
-final class IsolationDecisions {
+public final class IsolationDecisions {
   private IsolationDecisions() {}
 
   /** Records that a slot has a stronger isolation than a module layer. */
-  static void isolated(PendingEvents draft, AgentReport.Isolated report) {
-    LoadDecisions.expectLoading(draft, "isolated", report.generation())
-        .filter(slot -> slot.isolation() != report.isolation())
-        .ifPresent(
-            slot ->
-                draft.add(new SlotIsolated(report.generation(), report.isolation(), report.why())));
+  public static void isolated(
+      PendingEvents draft, long generation, Isolation isolation, String why) {
+    LoadDecisions.expectLoading(draft, "isolated", generation)
+        .filter(slot -> slot.isolation() != isolation)
+        .ifPresent(slot -> draft.add(new SlotIsolated(generation, isolation, why)));
   }
 
   /** Records that the component did not start in time. */
-  static void stalled(PendingEvents draft, long generation, String evidence) {
+  public static void stalled(PendingEvents draft, long generation, String evidence) {
     LoadDecisions.expectLoading(draft, "stalled", generation)
         .filter(slot -> slot.isolation() == Isolation.LAYER)
         .ifPresent(
@@ -39,14 +38,14 @@ final class IsolationDecisions {
    * Records that the component terminated the node's JVM. The slot has been gone since the node's
    * restart; its generation must be one that the instance has ordered.
    */
-  static void endedNode(PendingEvents draft, AgentReport.EndedNode report) {
-    if (report.generation() > draft.state().generation()) {
-      draft.refuse(
-          "ended-node", "generation", report.generation(), draft.state().generation(), null);
+  public static void endedNode(
+      PendingEvents draft, Version version, long generation, String evidence) {
+    if (generation > draft.state().generation()) {
+      draft.refuse("ended-node", "generation", generation, draft.state().generation(), null);
       return;
     }
-    draft.add(new SlotEndedNode(report.version(), report.generation(), report.evidence()));
-    raise(draft, report.version(), "terminated the node: " + report.evidence());
+    draft.add(new SlotEndedNode(version, generation, evidence));
+    raise(draft, version, "terminated the node: " + evidence);
   }
 
   /** Applies the consequences of a leak, whose event is already drafted. */
@@ -73,41 +72,41 @@ final class IsolationDecisions {
    * Clears a release's earlier deaths once its slot has run for longer than the longest retry
    * delay.
    */
-  static void works(PendingEvents draft, Slot slot, long workedMs, ComponentSettings settings) {
-    if (workedMs > settings.retryMax().toMillis()
-        && draft.state().conduct(slot.version()).deaths() > 0) {
+  public static void works(PendingEvents draft, Slot slot, long workedMs, Duration retryMax) {
+    if (workedMs > retryMax.toMillis() && draft.state().conduct(slot.version()).deaths() > 0) {
       draft.add(new ComponentEvent.SlotProven(slot.version(), slot.generation(), workedMs));
     }
   }
 
   /** Records the death of a slot's process: its leases end, and its next load is delayed. */
-  static void died(
+  public static void died(
       PendingEvents draft,
-      AgentReport.Died report,
+      long generation,
+      String reason,
       long nowEpochMs,
       IntFunction<Duration> retryAfter) {
     if (draft
         .state()
-        .slot(report.generation())
+        .slot(generation)
         .filter(slot -> slot.phase() == Slot.Phase.LOADING)
         .isPresent()) {
       // The report of the load was lost.
-      var _ = LoadDecisions.loaded(draft, report.generation(), 0, 0);
+      var _ = LoadDecisions.loaded(draft, generation, 0, 0);
     }
 
     draft
         .state()
-        .slot(report.generation())
+        .slot(generation)
         .filter(Slot::works)
         .ifPresent(
             slot -> {
               draft
                   .state()
                   .leasesOf(slot.generation())
-                  .forEach(lease -> draft.add(new LeaseVoided(lease, report.reason())));
+                  .forEach(lease -> draft.add(new LeaseVoided(lease, reason)));
               int deaths = draft.state().conduct(slot.version()).deaths() + 1;
               long retryAt = nowEpochMs + retryAfter.apply(deaths).toMillis();
-              draft.add(new SlotDied(slot.version(), slot.generation(), report.reason(), retryAt));
+              draft.add(new SlotDied(slot.version(), slot.generation(), reason, retryAt));
             });
   }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rules by which an instance grants, renews and ends leases. */
-final class LeaseDecisions {
+public final class LeaseDecisions {
   /** Prefers the newest version, then the weakest isolation, since others may share that slot. */
   private static final Comparator<Slot> BEST =
       Comparator.comparing(Slot::version)
@@ -39,7 +39,7 @@ final class LeaseDecisions {
    *
    * @param drained whether the instance's node takes no new tasks
    */
-  LeaseDecisions(
+  public LeaseDecisions(
       InstanceId id,
       Releases releases,
       Deferring deferring,
@@ -53,7 +53,7 @@ final class LeaseDecisions {
   }
 
   /** Decides a request for a lease. */
-  LeaseVerdict acquire(PendingEvents draft, LeaseRequest request, long nowEpochMs) {
+  public LeaseVerdict acquire(PendingEvents draft, LeaseRequest request, long nowEpochMs) {
     Optional<LeaseVerdict> stale = fence(draft, request);
     if (stale.isPresent()) {
       return stale.get();
@@ -160,7 +160,7 @@ final class LeaseDecisions {
   }
 
   /** The grant of a lease that the holder has, and that suits its request. */
-  static Optional<LeaseVerdict> heldAlready(PendingEvents draft, LeaseRequest request) {
+  public static Optional<LeaseVerdict> heldAlready(PendingEvents draft, LeaseRequest request) {
     return draft.state().leasesOf(request.holder().task()).stream()
         .filter(lease -> lease.holder().equals(request.holder()))
         .filter(lease -> request.range().contains(lease.version()))
@@ -182,7 +182,7 @@ final class LeaseDecisions {
             new LeaseVerdict.Refuse(
                 "node %s is drained: it takes no new task".formatted(id.node().shortForm()),
                 false,
-                LeaseReply.Kind.DRAINED))
+                LeaseVerdict.Kind.DRAINED))
         : Optional.empty();
   }
 
@@ -212,7 +212,7 @@ final class LeaseDecisions {
   }
 
   /** Grants a lease on a loaded slot; refuses when there are too many leases. */
-  LeaseVerdict grant(PendingEvents draft, Slot slot, LeaseHolder holder) {
+  public LeaseVerdict grant(PendingEvents draft, Slot slot, LeaseHolder holder) {
     ComponentState state = draft.state();
     if (state.leases().size() >= ComponentState.MAX_LEASES) {
       return new LeaseVerdict.Refuse(
@@ -315,7 +315,7 @@ final class LeaseDecisions {
   }
 
   /** Loads the release that will replace another, unless it can't be loaded now. */
-  void prepare(PendingEvents draft, Release release, long nowEpochMs) {
+  public void prepare(PendingEvents draft, Release release, long nowEpochMs) {
     ComponentState state = draft.state();
     boolean isUnderWay =
         state.slots().stream()
@@ -330,7 +330,7 @@ final class LeaseDecisions {
   }
 
   /** Ends a lease that its holder gives back. */
-  static void release(PendingEvents draft, Lease lease) {
+  public static void release(PendingEvents draft, Lease lease) {
     if (draft.state().leases().contains(lease)) {
       draft.add(new LeaseReleased(lease));
       LoadDecisions.unloadDrained(draft);
@@ -340,7 +340,7 @@ final class LeaseDecisions {
   }
 
   /** Whether the holder still has the lease. */
-  static boolean renew(PendingEvents draft, Lease lease) {
+  public static boolean renew(PendingEvents draft, Lease lease) {
     boolean held = draft.state().leases().contains(lease);
     if (!held) {
       recordIfStale(draft, "renew", lease);
@@ -349,7 +349,7 @@ final class LeaseDecisions {
   }
 
   /** Ends a lease that was not renewed in time. */
-  static void expire(PendingEvents draft, Lease lease, long silentMs) {
+  public static void expire(PendingEvents draft, Lease lease, long silentMs) {
     if (draft.state().leases().contains(lease)) {
       draft.add(new LeaseExpired(lease, silentMs));
       LoadDecisions.unloadDrained(draft);

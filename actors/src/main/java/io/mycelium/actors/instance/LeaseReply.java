@@ -1,7 +1,7 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
-import io.mycelium.api.ComponentId;
+import io.mycelium.actors.instance.LeaseRequest.Asked;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -9,14 +9,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 public sealed interface LeaseReply extends WireMessage {
   /** The request that is answered, so that a sender of several can match the replies. */
   Asked asked();
-
-  /**
-   * Identifies a request for a lease.
-   *
-   * @param component the requested component
-   * @param holder the task attempt that asked
-   */
-  record Asked(ComponentId component, LeaseHolder holder) {}
 
   /** The lease is persisted; the runner accepts commands that carry it. */
   record Granted(Lease lease, ActorRef<RunnerCommand> runner) implements LeaseReply {
@@ -47,33 +39,22 @@ public sealed interface LeaseReply extends WireMessage {
    * @param versionLimit whether running tasks hold all slots; not a kind, as older nodes would drop
    *     the reply
    */
-  record Refused(Asked asked, String reason, boolean retryable, Kind kind, boolean versionLimit)
+  record Refused(
+      Asked asked, String reason, boolean retryable, LeaseVerdict.Kind kind, boolean versionLimit)
       implements LeaseReply {
     /** A node of an earlier build sends no kind. */
     public Refused {
-      kind = Objects.requireNonNullElse(kind, Kind.OTHER);
+      kind = Objects.requireNonNullElse(kind, LeaseVerdict.Kind.OTHER);
     }
 
     /** A refusal for another reason than the limit of versions. */
-    public Refused(Asked asked, String reason, boolean retryable, Kind kind) {
+    public Refused(Asked asked, String reason, boolean retryable, LeaseVerdict.Kind kind) {
       this(asked, reason, retryable, kind, false);
     }
 
     /** A refusal of no special kind. */
     public Refused(Asked asked, String reason, boolean retryable) {
-      this(asked, reason, retryable, Kind.OTHER);
+      this(asked, reason, retryable, LeaseVerdict.Kind.OTHER);
     }
-  }
-
-  /** The refusals that a task tells apart. */
-  enum Kind {
-    /** The component can't be loaded on this node, and waiting will not help. */
-    LOAD_FAILED,
-    /** The incarnation that the attempt was placed on has ended. */
-    NODE_ENDED,
-    /** The node was drained before the attempt reached it. */
-    DRAINED,
-    /** Any other. */
-    OTHER
   }
 }

@@ -1,7 +1,7 @@
 package io.mycelium.actors.instance;
 
 /** The decision on a request for a lease. */
-sealed interface LeaseVerdict {
+public sealed interface LeaseVerdict {
   /** The lease is granted; nothing is stored if it was granted before. */
   record Grant(Lease lease) implements LeaseVerdict {}
 
@@ -11,26 +11,37 @@ sealed interface LeaseVerdict {
   /** A version in use is asked first whether it may be replaced; the request is to come again. */
   record AskFirst(Deferring.Verdict.Ask question) implements LeaseVerdict {}
 
+  /** The refusals that a task tells apart. */
+  enum Kind {
+    /** The component can't be loaded on this node, and waiting will not help. */
+    LOAD_FAILED,
+    /** The incarnation that the attempt was placed on has ended. */
+    NODE_ENDED,
+    /** The node was drained before the attempt reached it. */
+    DRAINED,
+    /** Any other. */
+    OTHER
+  }
+
   /** The request is refused. */
-  record Refuse(String reason, boolean retryable, LeaseReply.Kind kind, boolean versionLimit)
+  record Refuse(String reason, boolean retryable, Kind kind, boolean versionLimit)
       implements LeaseVerdict {
-    Refuse(String reason, boolean retryable, LeaseReply.Kind kind) {
+    Refuse(String reason, boolean retryable, Kind kind) {
       this(reason, retryable, kind, false);
     }
 
     Refuse(String reason, boolean retryable) {
-      this(reason, retryable, LeaseReply.Kind.OTHER);
+      this(reason, retryable, Kind.OTHER);
     }
 
     /** A refusal because a load has failed. */
     static Refuse ofLoad(String reason, boolean retryable) {
-      return new Refuse(
-          reason, retryable, retryable ? LeaseReply.Kind.OTHER : LeaseReply.Kind.LOAD_FAILED);
+      return new Refuse(reason, retryable, retryable ? Kind.OTHER : Kind.LOAD_FAILED);
     }
 
     /** A refusal because the incarnation that the request names has ended. */
     static Refuse nodeEnded(String reason) {
-      return new Refuse(reason, false, LeaseReply.Kind.NODE_ENDED);
+      return new Refuse(reason, false, Kind.NODE_ENDED);
     }
 
     /** A refusal because running tasks hold all slots of a component. */
@@ -38,11 +49,7 @@ sealed interface LeaseVerdict {
       String reason =
           "node %s runs its limit of %d versions of %s; wait until the tasks of one version have ended, or cancel them"
               .formatted(id.node().shortForm(), ComponentState.MAX_LIVE_SLOTS, id.component());
-      return new Refuse(reason, true, LeaseReply.Kind.OTHER, true);
-    }
-
-    LeaseReply.Refused to(LeaseReply.Asked asked) {
-      return new LeaseReply.Refused(asked, reason, retryable, kind, versionLimit);
+      return new Refuse(reason, true, Kind.OTHER, true);
     }
   }
 }

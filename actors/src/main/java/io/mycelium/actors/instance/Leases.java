@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The live leases of an instance as an immutable list, oldest first, with indexes by task and by
  * generation. Adding or removing a lease shares almost all of the list.
  */
-final class Leases extends AbstractList<Lease> {
+public final class Leases extends AbstractList<Lease> {
   private static final Leases NONE =
       new Leases(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), 0);
 
@@ -38,7 +38,7 @@ final class Leases extends AbstractList<Lease> {
   }
 
   /** The list itself if it has the indexes, or else a copy with them. */
-  static Leases of(List<Lease> leases) {
+  public static Leases of(List<Lease> leases) {
     if (leases instanceof Leases indexed) {
       return indexed;
     }
@@ -50,7 +50,7 @@ final class Leases extends AbstractList<Lease> {
   }
 
   /** These leases and a newer one. */
-  Leases with(Lease lease) {
+  public Leases with(Lease lease) {
     List<Entry> entries = new ArrayList<>(entries(lease.task()));
     entries.add(new Entry(nextAge, lease));
     return new Leases(
@@ -61,7 +61,7 @@ final class Leases extends AbstractList<Lease> {
   }
 
   /** These leases without one, if it is among them. */
-  Leases without(Lease lease) {
+  public Leases without(Lease lease) {
     int index = ofTask(lease.task()).indexOf(lease);
     if (index < 0) {
       return this;
@@ -76,14 +76,14 @@ final class Leases extends AbstractList<Lease> {
   }
 
   /** The leases of all attempts of a task, oldest first. */
-  List<Lease> ofTask(TaskId task) {
+  public List<Lease> ofTask(TaskId task) {
     List<Lease> leases = new ArrayList<>();
     entries(task).forEach(entry -> leases.add(entry.lease()));
     return leases;
   }
 
   /** The number of leases on a slot. */
-  int count(long generation) {
+  public int count(long generation) {
     return Objects.requireNonNullElse(counts.get(generation), 0);
   }
 

@@ -11,12 +11,13 @@ import io.mycelium.actors.instance.ComponentEvent.SlotUnloaded;
 import io.mycelium.actors.instance.ComponentEvent.UnloadStarted;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.LoadException;
 import java.util.List;
 import java.util.Optional;
 
 /** The rules by which an instance's slots and bundles change their phases. */
-final class LoadDecisions {
+public final class LoadDecisions {
   private LoadDecisions() {}
 
   /** The slot of a report if it is in either phase; otherwise empty, and a refusal is recorded. */
@@ -36,14 +37,14 @@ final class LoadDecisions {
   }
 
   /** Records the start of a download; later progress reports change nothing. */
-  static void downloading(PendingEvents draft, AgentReport.Downloading report) {
-    expectLoading(draft, "downloading", report.generation())
+  public static void downloading(PendingEvents draft, long generation, Download download) {
+    expectLoading(draft, "downloading", generation)
         .flatMap(slot -> draft.state().bundle(slot.version()))
         .filter(bundle -> bundle.phase() != Bundle.Phase.DOWNLOADING)
-        .ifPresent(bundle -> draft.add(started(report.download())));
+        .ifPresent(bundle -> draft.add(started(download)));
   }
 
-  static ComponentEvent started(Download download) {
+  public static ComponentEvent started(Download download) {
     return new ComponentEvent.DownloadStarted(
         download.version(),
         download.sources().stream().map(SourceBytes::source).toList(),
@@ -51,7 +52,7 @@ final class LoadDecisions {
   }
 
   /** Records the start of a verification. */
-  static void verifying(PendingEvents draft, long generation) {
+  public static void verifying(PendingEvents draft, long generation) {
     expectLoading(draft, "verifying", generation)
         .flatMap(slot -> draft.state().bundle(slot.version()))
         .filter(bundle -> bundle.phase() != Bundle.Phase.VERIFYING)
@@ -59,9 +60,9 @@ final class LoadDecisions {
   }
 
   /** Records a cached bundle; evidence for another root than the slot's is ignored. */
-  static void cached(PendingEvents draft, AgentReport.Cached report) {
-    expectLoading(draft, "cached", report.generation())
-        .filter(slot -> slot.root().equals(report.evidence().root()))
+  public static void cached(PendingEvents draft, long generation, BundleEvidence evidence) {
+    expectLoading(draft, "cached", generation)
+        .filter(slot -> slot.root().equals(evidence.root()))
         .filter(
             slot ->
                 draft
@@ -69,12 +70,11 @@ final class LoadDecisions {
                     .bundle(slot.version())
                     .filter(bundle -> bundle.phase() == Bundle.Phase.QUARANTINED)
                     .isEmpty())
-        .ifPresent(
-            slot -> draft.add(new ComponentEvent.BundleCached(slot.version(), report.evidence())));
+        .ifPresent(slot -> draft.add(new ComponentEvent.BundleCached(slot.version(), evidence)));
   }
 
   /** Activates a loaded slot, and unloads it at once if its release was yanked. */
-  static Optional<Slot> loaded(
+  public static Optional<Slot> loaded(
       PendingEvents draft, long generation, long durationMs, long memoryBytes) {
     Optional<Slot> slot = expectLoading(draft, "loaded", generation);
     if (slot.isEmpty()) {
@@ -89,18 +89,22 @@ final class LoadDecisions {
     return draft.state().slot(generation).filter(is -> is.phase() == Slot.Phase.ACTIVE);
   }
 
+  /** Why a load has failed, and whether the same load may succeed later. */
+  public record Failure(LoadStage stage, String reason, boolean retryable) {}
+
   /** Records a failed load. */
-  static void failed(PendingEvents draft, AgentReport.LoadFailed report, long retryAtEpochMs) {
-    expectLoading(draft, "load-failed", report.generation())
+  public static void failed(
+      PendingEvents draft, long generation, Failure failure, long retryAtEpochMs) {
+    expectLoading(draft, "load-failed", generation)
         .ifPresent(
             slot ->
                 draft.add(
                     new ComponentEvent.LoadFailed(
                         slot.version(),
-                        report.generation(),
-                        report.stage(),
-                        report.reason(),
-                        report.retryable(),
+                        generation,
+                        failure.stage(),
+                        failure.reason(),
+                        failure.retryable(),
                         retryAtEpochMs)));
   }
 
@@ -108,44 +112,40 @@ final class LoadDecisions {
    * Whether a load has failed for the node's keys, policy, folders or sandbox, whatever the
    * release.
    */
-  static boolean isOfNode(AgentReport.Stage stage, String reason) {
-    return stage == AgentReport.Stage.UNENTITLED
+  public static boolean isOfNode(LoadStage stage, String reason) {
+    return stage == LoadStage.UNENTITLED
         || LoadException.Reason.STORAGE_FAILED.isCodeOf(reason)
         || LoadException.Reason.SANDBOX_MISSING.isCodeOf(reason);
   }
 
   /** Fails the load and quarantines a bundle that differs from the published one. */
-  static void quarantined(PendingEvents draft, long generation, String evidence) {
+  public static void quarantined(PendingEvents draft, long generation, String evidence) {
     expectLoading(draft, "quarantined", generation)
         .ifPresent(
             slot -> {
               draft.add(
                   new ComponentEvent.LoadFailed(
-                      slot.version(), generation, AgentReport.Stage.FETCH, evidence, false, 0));
+                      slot.version(), generation, LoadStage.FETCH, evidence, false, 0));
               draft.add(new BundleQuarantined(slot.version(), evidence));
             });
   }
 
   /** Records a verified unload and schedules the removal of the bundle. */
-  static void unloaded(PendingEvents draft, AgentReport.Unloaded report) {
+  public static void unloaded(
+      PendingEvents draft, long generation, long durationMs, long freedBytes, int collections) {
     draft
         .state()
-        .slot(report.generation())
+        .slot(generation)
         .filter(slot -> slot.phase() == Slot.Phase.UNLOADING)
         .ifPresent(
             slot -> {
-              draft.add(
-                  new SlotUnloaded(
-                      report.generation(),
-                      report.durationMs(),
-                      report.freedBytes(),
-                      report.collections()));
+              draft.add(new SlotUnloaded(generation, durationMs, freedBytes, collections));
               scheduleRemoval(draft, slot.version());
             });
   }
 
   /** Records the leak of a slot, which may be one whose load had failed. */
-  static void leaked(PendingEvents draft, long generation, String path) {
+  public static void leaked(PendingEvents draft, long generation, String path) {
     expect(draft, "leaked", generation, Slot.Phase.UNLOADING, Slot.Phase.UNLOADED)
         .ifPresent(
             slot -> {
@@ -155,14 +155,14 @@ final class LoadDecisions {
             });
   }
 
-  static void scheduleRemoval(PendingEvents draft, Version version) {
+  public static void scheduleRemoval(PendingEvents draft, Version version) {
     removable(draft.state()).stream()
         .filter(bundle -> bundle.version().equals(version))
         .forEach(bundle -> draft.add(new RemovalScheduled(version, bundle.root())));
   }
 
   /** The bundles on disk that no live slot uses. */
-  static List<Bundle> removable(ComponentState state) {
+  public static List<Bundle> removable(ComponentState state) {
     return state.bundles().stream()
         .filter(bundle -> bundle.phase() == Bundle.Phase.CACHED)
         .filter(
@@ -173,38 +173,33 @@ final class LoadDecisions {
   }
 
   /** Records a postponed removal; the agent repeats the report, so only new reasons are stored. */
-  static void kept(PendingEvents draft, AgentReport.Kept report) {
+  public static void kept(PendingEvents draft, Version version, Digest root, String why) {
     removable(draft.state()).stream()
-        .filter(bundle -> bundle.version().equals(report.version()))
-        .filter(bundle -> bundle.root().equals(report.root()))
-        .filter(bundle -> !bundle.detail().equals(report.why()))
-        .forEach(
-            bundle ->
-                draft.add(
-                    new ComponentEvent.BundleKept(report.version(), report.root(), report.why())));
+        .filter(bundle -> bundle.version().equals(version))
+        .filter(bundle -> bundle.root().equals(root))
+        .filter(bundle -> !bundle.detail().equals(why))
+        .forEach(bundle -> draft.add(new ComponentEvent.BundleKept(version, root, why)));
   }
 
   /** Records that a bundle's files are deleted. */
-  static void removed(PendingEvents draft, AgentReport.Removed report) {
+  public static void removed(
+      PendingEvents draft, Version version, Digest root, long freedBytes, String why) {
     draft
         .state()
-        .bundle(report.version())
+        .bundle(version)
         // Ignore a bundle that is being fetched: the deleted files may be another release's.
         .filter(bundle -> !bundle.phase().isAbsent() && !bundle.phase().isUnderWay())
-        .filter(bundle -> bundle.root().equals(report.root()))
+        .filter(bundle -> bundle.root().equals(root))
         .filter(
             bundle ->
                 draft.state().liveSlots().stream()
                     .noneMatch(slot -> slot.version().equals(bundle.version())))
         .ifPresent(
-            bundle ->
-                draft.add(
-                    new ComponentEvent.BundleRemoved(
-                        report.version(), report.root(), report.freedBytes(), report.why())));
+            bundle -> draft.add(new ComponentEvent.BundleRemoved(version, root, freedBytes, why)));
   }
 
   /** Marks a release as yanked and drains its active slots. */
-  static void yanked(PendingEvents draft, Version version, long logIndex) {
+  public static void yanked(PendingEvents draft, Version version, long logIndex) {
     draft
         .state()
         .bundle(version)
@@ -224,7 +219,7 @@ final class LoadDecisions {
    * Checks every bundle against the release log: drains yanked releases and ends revoked ones. A
    * release that was only outside the directors' bounds may be allowed again.
    */
-  static void withdraw(PendingEvents draft, ComponentId component, Releases releases) {
+  public static void withdraw(PendingEvents draft, ComponentId component, Releases releases) {
     for (Bundle bundle : draft.state().bundles()) {
       Optional<Releases.Release> release = releases.exactly(component, bundle.version());
       Optional<Releases.Release> withdrawn = release.filter(Releases.Release::yanked);
@@ -257,7 +252,7 @@ final class LoadDecisions {
   }
 
   /** Unloads an active slot that has no leases. */
-  static void unloadIdle(PendingEvents draft, long generation, String reason) {
+  public static void unloadIdle(PendingEvents draft, long generation, String reason) {
     draft
         .state()
         .slot(generation)
@@ -270,12 +265,12 @@ final class LoadDecisions {
             });
   }
 
-  static void drain(PendingEvents draft, long generation, String reason) {
+  public static void drain(PendingEvents draft, long generation, String reason) {
     draft.add(new DrainStarted(generation, reason));
   }
 
   /** INVARIANT: no slot unloads while it has a lease. */
-  static void unloadDrained(PendingEvents draft) {
+  public static void unloadDrained(PendingEvents draft) {
     for (Slot slot : draft.state().liveSlots()) {
       if (slot.phase() == Slot.Phase.DRAINING && draft.state().refCount(slot.generation()) == 0) {
         draft.add(new UnloadStarted(slot.generation(), slot.detail()));

@@ -87,7 +87,7 @@ final class NodeRegistration {
 
   /** Refuses while off its node. Only here does a task without a lease learn of a final loss. */
   Decision<ComponentEvent, ComponentState> away(
-      ComponentState state, ComponentCommand.Acquire acquire, LeaseReply.Asked asked) {
+      ComponentState state, ComponentCommand.Acquire acquire, LeaseRequest.Asked asked) {
     if (!state.registered()) {
       register();
     }
@@ -98,7 +98,7 @@ final class NodeRegistration {
             ? "node %s is lost with incarnation %d"
                 .formatted(id.node().shortForm(), acquire.incarnation())
             : "node %s is unavailable".formatted(id.node().shortForm());
-    LeaseReply.Kind kind = lost ? LeaseReply.Kind.NODE_ENDED : LeaseReply.Kind.OTHER;
+    LeaseVerdict.Kind kind = lost ? LeaseVerdict.Kind.NODE_ENDED : LeaseVerdict.Kind.OTHER;
     return Decision.reply(
         acquire.replyTo()::tell, new LeaseReply.Refused(asked, reason, !lost, kind));
   }

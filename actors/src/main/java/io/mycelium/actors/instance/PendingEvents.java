@@ -6,29 +6,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The events drafted so far in one decision, and the state after them. */
-final class PendingEvents {
+public final class PendingEvents {
   private final List<ComponentEvent> events = new ArrayList<>();
   private ComponentState state;
 
-  PendingEvents(ComponentState state) {
+  public PendingEvents(ComponentState state) {
     this.state = state;
   }
 
-  ComponentState state() {
+  public ComponentState state() {
     return state;
   }
 
-  List<ComponentEvent> events() {
+  public List<ComponentEvent> events() {
     return List.copyOf(events);
   }
 
-  void add(ComponentEvent event) {
+  public void add(ComponentEvent event) {
     events.add(event);
     state = state.after(event);
   }
 
   /** Records a refusal, unless the same one was recorded lately. */
-  void refuse(String command, String number, long given, long known, @Nullable LeaseHolder holder) {
+  public void refuse(
+      String command, String number, long given, long known, @Nullable LeaseHolder holder) {
     StaleRefused stale = new StaleRefused(command, number, given, known, holder);
     if (!state.refused().contains(stale)) {
       add(stale);

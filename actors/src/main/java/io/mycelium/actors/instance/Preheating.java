@@ -60,7 +60,7 @@ final class Preheating {
 
   /** Records the bundle as cached; from now on its retention is that of any unused bundle. */
   static void fetched(PendingEvents draft, AgentReport.Fetched report) {
-    AgentReport.Holding holding = report.holding();
+    CachedVersion holding = report.holding();
     draft
         .state()
         .bundle(holding.version())

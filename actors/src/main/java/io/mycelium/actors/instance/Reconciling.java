@@ -53,7 +53,7 @@ final class Reconciling {
           new ComponentEvent.LoadFailed(
               slot.version(),
               slot.generation(),
-              cached ? AgentReport.Stage.LOAD : AgentReport.Stage.FETCH,
+              cached ? LoadStage.LOAD : LoadStage.FETCH,
               reason,
               true,
               0));
@@ -89,7 +89,7 @@ final class Reconciling {
     LoadDecisions.unloadDrained(draft);
   }
 
-  private static void found(PendingEvents draft, AgentReport.Holding holding) {
+  private static void found(PendingEvents draft, CachedVersion holding) {
     Optional<Bundle> bundle = draft.state().bundle(holding.version());
     boolean known =
         bundle

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * asked for, in memory only; after a recovery the holders repeat it with their renewals. A slot is
  * not replaced until all of its holders have done so.
  */
-final class Replacing {
+public final class Replacing {
   private static final Duration AUTO_DEADLINE = Duration.ofMinutes(10);
 
   private final ComponentId component;
@@ -32,14 +32,14 @@ final class Replacing {
   private final Timestamps<Lease> draining = new Timestamps<>();
   private final Set<Lease> rolledBack = new HashSet<>();
 
-  Replacing(ComponentId component, Releases releases, Deferring deferring) {
+  public Replacing(ComponentId component, Releases releases, Deferring deferring) {
     this.component = component;
     this.releases = releases;
     this.deferring = deferring;
   }
 
   /** The holder of a lease has asked for this range. */
-  void asked(Lease lease, VersionRange range) {
+  public void asked(Lease lease, VersionRange range) {
     asked.put(lease, range);
   }
 
@@ -51,7 +51,7 @@ final class Replacing {
    * @param load loads a release that nobody has asked for
    * @param ask receives the slots that must be asked first
    */
-  void drainReplaced(
+  public void drainReplaced(
       PendingEvents draft, Consumer<Releases.Release> load, Consumer<Deferring.Verdict.Ask> ask) {
     asked.keySet().retainAll(new HashSet<>(draft.state().leases()));
     Set<Version> working =
@@ -125,7 +125,8 @@ final class Replacing {
    *
    * @param ask receives the slots that must be asked first
    */
-  boolean isOutdated(ComponentState state, Lease lease, Consumer<Deferring.Verdict.Ask> ask) {
+  public boolean isOutdated(
+      ComponentState state, Lease lease, Consumer<Deferring.Verdict.Ask> ask) {
     Optional<Slot> leased = state.slot(lease.generation());
     if (leased.isEmpty() || leased.get().phase() == Slot.Phase.DRAINING) {
       return leased.isPresent();
@@ -155,7 +156,7 @@ final class Replacing {
    *
    * @param setting the operator's deadline for all leases; null for none
    */
-  void endOverdue(PendingEvents draft, long nowNanos, @Nullable Duration setting) {
+  public void endOverdue(PendingEvents draft, long nowNanos, @Nullable Duration setting) {
     ComponentState state = draft.state();
     Duration deadline = Objects.requireNonNullElse(setting, AUTO_DEADLINE);
     List<Lease> all =

@@ -36,7 +36,7 @@ final class ReportDecisions {
   Consumer<ComponentState> heard(PendingEvents draft, AgentReport report) {
     switch (report) {
       case AgentReport.Downloading downloading -> {
-        LoadDecisions.downloading(draft, downloading);
+        LoadDecisions.downloading(draft, downloading.generation(), downloading.download());
         Download download = downloading.download();
         heard(download);
         aftermath
@@ -62,7 +62,7 @@ final class ReportDecisions {
         aftermath.waiting().tell(generation, "verifying", 1);
       }
       case AgentReport.Cached cached -> {
-        LoadDecisions.cached(draft, cached);
+        LoadDecisions.cached(draft, cached.generation(), cached.evidence());
         draft
             .state()
             .slot(cached.generation())
@@ -73,11 +73,16 @@ final class ReportDecisions {
         return loaded(draft, loaded);
       }
       case AgentReport.MayDefer(long generation) -> deferring.mayDefer(generation);
-      case AgentReport.DeferAnswered answer -> deferring.answered(draft, answer);
+      case AgentReport.DeferAnswered(long generation, var next, long deferMs) ->
+          deferring.answered(draft, generation, next, deferMs);
       case AgentReport.LoadFailed failed -> {
-        LoadDecisions.failed(draft, failed, retryAt(draft, failed));
+        LoadDecisions.failed(
+            draft,
+            failed.generation(),
+            new LoadDecisions.Failure(failed.stage(), failed.reason(), failed.retryable()),
+            retryAt(draft, failed));
         // A load that lacks memory is retried on another node.
-        if (failed.stage() != AgentReport.Stage.MEMORY) {
+        if (failed.stage() != LoadStage.MEMORY) {
           return instead(
               draft,
               failed.generation(),
@@ -88,17 +93,27 @@ final class ReportDecisions {
         LoadDecisions.quarantined(draft, generation, evidence);
         return instead(draft, generation, LeaseVerdict.Refuse.ofLoad(evidence, false));
       }
-      case AgentReport.Isolated isolated -> IsolationDecisions.isolated(draft, isolated);
+      case AgentReport.Isolated(long generation, var isolation, var why) ->
+          IsolationDecisions.isolated(draft, generation, isolation, why);
       case AgentReport.Stalled(long generation, var evidence) ->
           IsolationDecisions.stalled(draft, generation, evidence);
-      case AgentReport.EndedNode ended -> IsolationDecisions.endedNode(draft, ended);
-      case AgentReport.Died died ->
-          IsolationDecisions.died(draft, died, nowMs.getAsLong(), settings::retryAfter);
-      case AgentReport.Unloaded unloaded -> LoadDecisions.unloaded(draft, unloaded);
+      case AgentReport.EndedNode(var version, long generation, var evidence) ->
+          IsolationDecisions.endedNode(draft, version, generation, evidence);
+      case AgentReport.Died(long generation, var reason) ->
+          IsolationDecisions.died(
+              draft, generation, reason, nowMs.getAsLong(), settings::retryAfter);
+      case AgentReport.Unloaded(
+              long generation,
+              long durationMs,
+              long freedBytes,
+              int collections) ->
+          LoadDecisions.unloaded(draft, generation, durationMs, freedBytes, collections);
       case AgentReport.Leaked(long generation, var path) ->
           LoadDecisions.leaked(draft, generation, path);
-      case AgentReport.Removed removed -> LoadDecisions.removed(draft, removed);
-      case AgentReport.Kept kept -> LoadDecisions.kept(draft, kept);
+      case AgentReport.Removed(var version, var root, long freedBytes, var why) ->
+          LoadDecisions.removed(draft, version, root, freedBytes, why);
+      case AgentReport.Kept(var version, var root, var why) ->
+          LoadDecisions.kept(draft, version, root, why);
       case AgentReport.InventoryIs inventory ->
           throw new IllegalArgumentException("an inventory is reconciled, not reported");
     }
@@ -130,7 +145,7 @@ final class ReportDecisions {
             .flatMap(slot -> draft.state().bundle(slot.version()))
             .map(Bundle::failures)
             .orElse(0);
-    if (failed.stage() == AgentReport.Stage.MEMORY
+    if (failed.stage() == LoadStage.MEMORY
         || LoadDecisions.isOfNode(failed.stage(), failed.reason())) {
       // Nothing is wrong with the bundle, so the retry delay stays minimal: memory may become free,
       // or a key may arrive.

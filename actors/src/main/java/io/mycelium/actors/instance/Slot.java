@@ -56,7 +56,7 @@ public record Slot(
   }
 
   /** Whether the slot can run tasks. */
-  boolean works() {
+  public boolean works() {
     return phase == Phase.ACTIVE || phase == Phase.DRAINING;
   }
 
@@ -78,7 +78,7 @@ public record Slot(
         version, generation, root, logIndex, Phase.ACTIVE, "", memory, isolation, isolationReason);
   }
 
-  Slot isolated(Isolation by, String because) {
+  public Slot isolated(Isolation by, String because) {
     return new Slot(version, generation, root, logIndex, phase, detail, memoryBytes, by, because);
   }
 }

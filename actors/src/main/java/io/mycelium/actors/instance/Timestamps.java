@@ -8,25 +8,25 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** The time at which each key was marked, on a monotonic clock. */
-final class Timestamps<K> {
+public final class Timestamps<K> {
   private final Map<K, Long> nanosByKey = new HashMap<>();
 
-  void mark(K key, long nowNanos) {
+  public void mark(K key, long nowNanos) {
     nanosByKey.put(key, nowNanos);
   }
 
-  void clear() {
+  public void clear() {
     nanosByKey.clear();
   }
 
   /** Forgets all other keys, and marks those that are new. */
-  void retain(Collection<K> keys, long nowNanos) {
+  public void retain(Collection<K> keys, long nowNanos) {
     nanosByKey.keySet().retainAll(keys);
     keys.forEach(key -> nanosByKey.putIfAbsent(key, nowNanos));
   }
 
   /** Retains the keys of the items; returns those marked a period ago, and marks them again. */
-  <T> List<T> due(List<T> items, Function<T, K> key, Duration period, long nowNanos) {
+  public <T> List<T> due(List<T> items, Function<T, K> key, Duration period, long nowNanos) {
     retain(items.stream().map(key).toList(), nowNanos);
     List<T> due =
         items.stream()
@@ -37,7 +37,7 @@ final class Timestamps<K> {
   }
 
   /** The time since the key was marked; 0 for a key that is not marked. */
-  long nanos(K key, long nowNanos) {
+  public long nanos(K key, long nowNanos) {
     return nowNanos - nanosByKey.getOrDefault(key, nowNanos);
   }
 }

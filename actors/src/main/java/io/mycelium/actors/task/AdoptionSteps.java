@@ -4,6 +4,7 @@ import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseVerdict;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
 import java.time.Duration;
@@ -164,7 +165,7 @@ final class AdoptionSteps {
       }
       case LeaseReply.Preparing(var asked, String phase, double fraction) ->
           grants.preparing(asked.component(), phase, fraction);
-      case LeaseReply.Refused refused when refused.kind() == LeaseReply.Kind.NODE_ENDED -> {}
+      case LeaseReply.Refused refused when refused.kind() == LeaseVerdict.Kind.NODE_ENDED -> {}
       case LeaseReply.Refused refused -> {
         String text = "%s refused: %s".formatted(refused.asked().component(), refused.reason());
         grants.refused(text);

@@ -7,6 +7,7 @@ import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseRequest;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
@@ -37,7 +38,7 @@ final class LeaseClient {
   private final Entities entities;
   private final FleetViews fleet;
   private final ActorRef<LeaseReply> answers;
-  private final Set<LeaseReply.Asked> unanswered = new HashSet<>();
+  private final Set<LeaseRequest.Asked> unanswered = new HashSet<>();
 
   /**
    * Creates the client of one task.
@@ -93,7 +94,7 @@ final class LeaseClient {
   private void acquire(
       TaskState.Attempting current, long incarnation, NetworkTask.Need need, Cause cause) {
     LeaseHolder holder = new LeaseHolder(task, current.attempt());
-    unanswered.add(new LeaseReply.Asked(need.component(), holder));
+    unanswered.add(new LeaseRequest.Asked(need.component(), holder));
     entities.tell(
         INSTANCES,
         instance(current.node(), need.component()),

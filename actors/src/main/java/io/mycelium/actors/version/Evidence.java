@@ -6,7 +6,7 @@ import io.mycelium.api.Version;
 
 /**
  * An observation that a version worked or failed together with another. It ranks choices and grants
- * nothing. Its author and signature are in {@link VersionObservation}.
+ * nothing. Its author and signature are in a {@code VersionObservation}.
  *
  * @param component the observed component
  * @param version the version that was tried

@@ -72,7 +72,7 @@ public record PublishedVersion(
   }
 
   /** Whether it offers a version of the contract that is in the range. */
-  boolean offers(Service wanted) {
+  public boolean offers(Service wanted) {
     return provides.stream().anyMatch(service -> service.satisfies(wanted));
   }
 

@@ -48,7 +48,7 @@ public record Rollout(
   public static final Duration ROLLBACK = Duration.ofSeconds(65);
 
   /** The most earlier rollouts that are remembered. */
-  static final int MAX_EARLIER = 32;
+  public static final int MAX_EARLIER = 32;
 
   /** The difference between the clocks of two nodes that is still plausible. */
   private static final Duration MAX_SKEW = Duration.ofMinutes(1);

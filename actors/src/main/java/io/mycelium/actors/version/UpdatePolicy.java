@@ -1,6 +1,5 @@
 package io.mycelium.actors.version;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.mycelium.api.Version;
 
 /** How far a component may be updated without being asked. */
@@ -14,8 +13,6 @@ public enum UpdatePolicy {
    */
   MINOR,
   /** To the newest version. */
-  // The name under which it was stored first.
-  @JsonProperty("NEWEST")
   ALWAYS;
 
   /**

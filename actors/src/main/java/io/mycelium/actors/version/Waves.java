@@ -34,7 +34,7 @@ public record Waves(List<List<NodeId>> groups, int begun) {
     return begun < groups.size();
   }
 
-  Waves next() {
+  public Waves next() {
     return new Waves(groups, begun + 1);
   }
 }

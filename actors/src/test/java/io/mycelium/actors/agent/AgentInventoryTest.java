@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.Isolation;
 import java.time.Duration;
@@ -57,7 +58,7 @@ class AgentInventoryTest {
         new DynamicComponentManager.Order(new AgentCommand.Inventory(COUNTER, 1, brain.ref())));
     AgentReport.InventoryIs inventory = brain.expectMessageClass(AgentReport.InventoryIs.class);
     assertThat(inventory.loaded()).hasSize(1);
-    assertThat(inventory.holdings()).containsExactly(new AgentReport.Holding(ONE, ROOT, 10));
+    assertThat(inventory.holdings()).containsExactly(new CachedVersion(ONE, ROOT, 10));
   }
 
   @Test

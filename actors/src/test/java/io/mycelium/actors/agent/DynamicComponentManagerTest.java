@@ -10,6 +10,7 @@ import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.distribution.bundle.Isolation;
 import java.time.Duration;
 import org.awaitility.Awaitility;
@@ -65,11 +66,11 @@ class DynamicComponentManagerTest extends ManagerFixture {
   void bundle_thatNobodyHas_mayBeTriedAgain() {
     bundles.failure = new BundleException(BundleException.Kind.UNAVAILABLE, "no source");
     ensure(1, 1);
-    brain.expectMessage(new AgentReport.LoadFailed(1, AgentReport.Stage.FETCH, "no source", true));
+    brain.expectMessage(new AgentReport.LoadFailed(1, LoadStage.FETCH, "no source", true));
     bundles.failure = null;
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessage(new AgentReport.LoadFailed(1, AgentReport.Stage.FETCH, "no source", true));
+    brain.expectMessage(new AgentReport.LoadFailed(1, LoadStage.FETCH, "no source", true));
     ensure(2, 1);
     brain.expectMessageClass(AgentReport.Loaded.class);
   }
@@ -104,7 +105,7 @@ class DynamicComponentManagerTest extends ManagerFixture {
     slots.failure = new SlotException("start threw: no port");
     ensure(1, 1);
     brain.expectMessage(
-        new AgentReport.LoadFailed(1, AgentReport.Stage.LOAD, "start threw: no port", false));
+        new AgentReport.LoadFailed(1, LoadStage.LOAD, "start threw: no port", false));
   }
 
   @Test
@@ -249,7 +250,7 @@ class DynamicComponentManagerTest extends ManagerFixture {
     time.timePasses(LOOK);
 
     AgentReport.LoadFailed failed = brain.expectMessageClass(AgentReport.LoadFailed.class);
-    assertThat(failed.stage()).isEqualTo(AgentReport.Stage.MEMORY);
+    assertThat(failed.stage()).isEqualTo(LoadStage.MEMORY);
     assertThat(failed.reason()).contains("no memory became free within PT1M");
   }
 
@@ -261,7 +262,7 @@ class DynamicComponentManagerTest extends ManagerFixture {
     ensure(3, 1);
 
     AgentReport.LoadFailed failed = brain.expectMessageClass(AgentReport.LoadFailed.class);
-    assertThat(failed.stage()).isEqualTo(AgentReport.Stage.MEMORY);
+    assertThat(failed.stage()).isEqualTo(LoadStage.MEMORY);
     assertThat(failed.reason())
         .isEqualTo(
             "counter 1.0.0 takes 100 bytes of memory: 100 more bytes do not fit: 154 used,"

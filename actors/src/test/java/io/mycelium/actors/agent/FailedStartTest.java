@@ -6,6 +6,7 @@ import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.Isolation;
 import java.time.Duration;
@@ -64,7 +65,7 @@ class FailedStartTest {
   @Test
   void start_thatFails_isToldAtOnce_andItsLeakWhenThatIsProven() {
     starts(false);
-    brain.expectMessage(new AgentReport.LoadFailed(1, AgentReport.Stage.LOAD, "no disk", false));
+    brain.expectMessage(new AgentReport.LoadFailed(1, LoadStage.LOAD, "no disk", false));
     slots.proof(1).complete(new Slots.Proof.Leaked("thread 'x'"));
 
     brain.expectMessage(new AgentReport.Leaked(1, "thread 'x'"));
@@ -91,6 +92,6 @@ class FailedStartTest {
     ordered();
 
     brain.expectMessage(
-        new AgentReport.LoadFailed(1, AgentReport.Stage.UNENTITLED, "it is encrypted", false));
+        new AgentReport.LoadFailed(1, LoadStage.UNENTITLED, "it is encrypted", false));
   }
 }

@@ -4,7 +4,8 @@ import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.fetch.Wanted;
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.instance.Download;
 import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.api.ComponentId;
@@ -33,8 +34,8 @@ public final class FakeBundles implements Bundles {
   volatile Optional<String> kept = Optional.empty();
   public volatile @Nullable BundleException failure;
 
-  public AgentReport.BundleEvidence evidence() {
-    return new AgentReport.BundleEvidence(
+  public BundleEvidence evidence() {
+    return new BundleEvidence(
         ROOT,
         ROOT,
         new KeyId("cd".repeat(32)),
@@ -51,7 +52,7 @@ public final class FakeBundles implements Bundles {
   }
 
   @Override
-  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
+  public Optional<BundleEvidence> fetch(Wanted wanted, Progress progress) {
     asked.add("fetch");
     failIfWanted();
     if (cached) {
@@ -75,9 +76,9 @@ public final class FakeBundles implements Bundles {
   }
 
   @Override
-  public List<AgentReport.Holding> holdings(ComponentId component) {
+  public List<CachedVersion> holdings(ComponentId component) {
     failIfWanted();
-    return cached ? List.of(new AgentReport.Holding(ONE, ROOT, 10)) : List.of();
+    return cached ? List.of(new CachedVersion(ONE, ROOT, 10)) : List.of();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseRequest;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeKind;
@@ -172,8 +173,8 @@ class FleetSupervisorTest {
     ActorRef<RoleReply> roles = ACTORS.createTestProbe(RoleReply.class).ref();
     Cause cause = Cause.of("ada", "promote");
     WitnessSet witnesses = WitnessSet.NONE.next(List.of(NODE));
-    LeaseReply.Asked asked =
-        new LeaseReply.Asked(new ComponentId("a"), new LeaseHolder(new TaskId("t"), 1));
+    LeaseRequest.Asked asked =
+        new LeaseRequest.Asked(new ComponentId("a"), new LeaseHolder(new TaskId("t"), 1));
     RoundTrips.verify(
         ACTORS.system(),
         FleetCommand.class,

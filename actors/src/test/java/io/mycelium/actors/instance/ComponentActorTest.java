@@ -116,7 +116,7 @@ class ComponentActorTest {
     tell(
         new AgentReport.Cached(
             generation,
-            new AgentReport.BundleEvidence(
+            new BundleEvidence(
                 ROOT,
                 ROOT,
                 new KeyId("e".repeat(64)),
@@ -336,8 +336,8 @@ class ComponentActorTest {
     tell(new AgentReport.Unloaded(1, 3, 1_000, 2));
   }
 
-  private static AgentReport.Holding holding() {
-    return new AgentReport.Holding(ONE, ROOT, 10);
+  private static CachedVersion holding() {
+    return new CachedVersion(ONE, ROOT, 10);
   }
 
   @Test
@@ -430,7 +430,7 @@ class ComponentActorTest {
   void load_thatFails_isRefusedWithItsReasonAndLeftAlone() {
     known();
     acquire("t", 1);
-    tell(new AgentReport.LoadFailed(1, AgentReport.Stage.FETCH, "no source has it", true));
+    tell(new AgentReport.LoadFailed(1, LoadStage.FETCH, "no source has it", true));
     assertRefused("no source has it", true);
 
     acquire("t", 1);
@@ -450,7 +450,7 @@ class ComponentActorTest {
 
     assertThat(lost).contains("a/1");
     entity.restart();
-    tell(new AgentReport.InventoryIs(List.of(), List.of(new AgentReport.Holding(ONE, ROOT, 10))));
+    tell(new AgentReport.InventoryIs(List.of(), List.of(new CachedVersion(ONE, ROOT, 10))));
     acquire("a", 2);
     assertThat(refused().reason()).contains("its process ended with 137").contains("tried again");
   }

@@ -28,8 +28,8 @@ class ComponentWireTest {
   private static final LeaseHolder HOLDER = new LeaseHolder(new TaskId("t"), 2);
   private static final Lease LEASE = new Lease(HOLDER.task(), 2, NODE, SEARCH, ONE, 3, 4, 5);
   private static final Cause CAUSE = Cause.of("ada", "submit");
-  private static final AgentReport.BundleEvidence EVIDENCE =
-      new AgentReport.BundleEvidence(
+  private static final BundleEvidence EVIDENCE =
+      new BundleEvidence(
           ROOT,
           ROOT,
           new KeyId("e".repeat(64)),
@@ -60,7 +60,7 @@ class ComponentWireTest {
           new ComponentEvent.LoadStarted(ONE, 3, ROOT, 5),
           new ComponentEvent.SlotActivated(3, 7, 1_000),
           new ComponentEvent.UpdateDeferred(ONE, 3, TWO, 1_000, 61_000),
-          new ComponentEvent.LoadFailed(ONE, 3, AgentReport.Stage.FETCH, "no", true, 9),
+          new ComponentEvent.LoadFailed(ONE, 3, LoadStage.FETCH, "no", true, 9),
           new ComponentEvent.DrainStarted(3, "idle"),
           new ComponentEvent.UnloadStarted(3, "idle"),
           new ComponentEvent.SlotUnloaded(3, 8, 1_000, 2),
@@ -136,7 +136,7 @@ class ComponentWireTest {
         List.of(
             new AgentReport.Downloading(3, DOWNLOAD),
             new AgentReport.Fetching(DOWNLOAD),
-            new AgentReport.Fetched(new AgentReport.Holding(ONE, ROOT, 10), EVIDENCE),
+            new AgentReport.Fetched(new CachedVersion(ONE, ROOT, 10), EVIDENCE),
             new AgentReport.FetchFailed(ONE, "no", false),
             new AgentReport.Verifying(3),
             new AgentReport.Cached(3, EVIDENCE),
@@ -147,7 +147,7 @@ class ComponentWireTest {
             new AgentReport.MayDefer(3),
             new AgentReport.DeferAnswered(3, TWO, 60_000),
             new AgentReport.Loaded(3, runner.getRef(), 7, 1_000),
-            new AgentReport.LoadFailed(3, AgentReport.Stage.LOAD, "no", false),
+            new AgentReport.LoadFailed(3, LoadStage.LOAD, "no", false),
             new AgentReport.Quarantined(3, "one bit"),
             new AgentReport.Unloaded(3, 8, 1_000, 2),
             new AgentReport.Leaked(3, "thread"),
@@ -155,16 +155,16 @@ class ComponentWireTest {
             new AgentReport.Removed(ONE, ROOT, 10, "room for another"),
             new AgentReport.InventoryIs(
                 List.of(new AgentReport.LoadedSlot(3, ONE, runner.getRef(), 1_000)),
-                List.of(new AgentReport.Holding(ONE, ROOT, 10)))));
+                List.of(new CachedVersion(ONE, ROOT, 10)))));
     RoundTrips.verify(
         actors.system(),
         LeaseReply.class,
         List.of(
             new LeaseReply.Granted(LEASE, runner.getRef()),
             new LeaseReply.Preparing(
-                new LeaseReply.Asked(LEASE.component(), LEASE.holder()), "loading", 0.5),
+                new LeaseRequest.Asked(LEASE.component(), LEASE.holder()), "loading", 0.5),
             new LeaseReply.Refused(
-                new LeaseReply.Asked(LEASE.component(), LEASE.holder()), "no", true)));
+                new LeaseRequest.Asked(LEASE.component(), LEASE.holder()), "no", true)));
     RoundTrips.verify(
         actors.system(),
         ComponentDescription.class,

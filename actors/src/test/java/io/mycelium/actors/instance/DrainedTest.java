@@ -46,7 +46,7 @@ class DrainedTest {
         draft,
         new LeaseRequest(
             VersionRange.ANY,
-            new LeaseReply.Asked(Histories.ID.component(), new LeaseHolder(new TaskId(task), 1)),
+            new LeaseRequest.Asked(Histories.ID.component(), new LeaseHolder(new TaskId(task), 1)),
             1,
             "",
             adopted),
@@ -66,7 +66,7 @@ class DrainedTest {
                 "node %s is drained: it takes no new task"
                     .formatted(Histories.ID.node().shortForm()),
                 false,
-                LeaseReply.Kind.DRAINED));
+                LeaseVerdict.Kind.DRAINED));
 
     draft.add(new ComponentEvent.LeaseVoided(((LeaseVerdict.Grant) before).lease(), "died"));
     assertThat(acquire("before")).as("again, under the same attempt").isEqualTo(before);

@@ -28,7 +28,7 @@ class FailedForGoodTest {
 
   @Test
   void nextTask_afterAFailureThatLasts_isSentElsewhereAtOnce() {
-    instance.fails(AgentReport.Stage.UNENTITLED, "no key of its group");
+    instance.fails(LoadStage.UNENTITLED, "no key of its group");
     assertThat(instance.refused().retryable()).isFalse();
 
     instance.acquire("second", 1);
@@ -40,12 +40,12 @@ class FailedForGoodTest {
 
   @Test
   void nextTask_whereAStartHasFailed_isToldSoAtOnce() {
-    instance.fails(AgentReport.Stage.LOAD, "the database is away");
-    assertThat(instance.refused().kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
+    instance.fails(LoadStage.LOAD, "the database is away");
+    assertThat(instance.refused().kind()).isEqualTo(LeaseVerdict.Kind.LOAD_FAILED);
 
     instance.acquire("second", 1);
     LeaseReply.Refused second = instance.refused();
-    assertThat(second.kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
+    assertThat(second.kind()).isEqualTo(LeaseVerdict.Kind.LOAD_FAILED);
     assertThat(second.retryable()).isFalse();
     assertThat(second.reason()).contains("the database is away");
   }
@@ -53,7 +53,7 @@ class FailedForGoodTest {
   @Test
   void nextTask_afterTheBundleWasRemoved_isStillToldWhyItFailed() {
     Version version = Version.parse("1.0.0");
-    instance.fails(AgentReport.Stage.LOAD, "the database is away");
+    instance.fails(LoadStage.LOAD, "the database is away");
     instance.refused();
     instance.tell(new AgentReport.Removed(version, FakeReleases.rootOf(version), 10, ""));
 
@@ -63,7 +63,7 @@ class FailedForGoodTest {
 
   @Test
   void nextTask_whereMemoryWasShort_waitsForIt() {
-    instance.fails(AgentReport.Stage.MEMORY, "all is in use");
+    instance.fails(LoadStage.MEMORY, "all is in use");
     assertThat(instance.refused().retryable()).isFalse();
 
     instance.acquire("second", 1);
@@ -76,7 +76,7 @@ class FailedForGoodTest {
     instance.acquire("suspect", 3, "its node died twice");
     instance.works();
 
-    instance.tell(new AgentReport.LoadFailed(first, AgentReport.Stage.FETCH, "no source", true));
+    instance.tell(new AgentReport.LoadFailed(first, LoadStage.FETCH, "no source", true));
 
     assertThat(instance.last().generation()).isGreaterThan(first);
     assertThat(instance.state().bundles())
@@ -87,12 +87,12 @@ class FailedForGoodTest {
   @Test
   void fetch_thatEndsAfterARemoval_isRecorded() {
     Version version = Version.parse("1.0.0");
-    instance.fails(AgentReport.Stage.LOAD, "the database is away");
+    instance.fails(LoadStage.LOAD, "the database is away");
     instance.tell(new AgentReport.Removed(version, FakeReleases.rootOf(version), 10, ""));
 
     instance.tell(
         new AgentReport.Fetched(
-            new AgentReport.Holding(version, FakeReleases.rootOf(version), 10), null));
+            new CachedVersion(version, FakeReleases.rootOf(version), 10), null));
 
     assertThat(instance.state().bundles())
         .extracting(Bundle::phase)

@@ -73,11 +73,7 @@ final class Histories {
       case 5 -> anyLease(LeaseDecisions::release);
       case 6 -> anyLease((draft, lease) -> LeaseDecisions.expire(draft, lease, nowMs));
       case 7 -> commit(draft -> LoadDecisions.unloadIdle(draft, anyGeneration(), "idle"));
-      case 8 ->
-          commit(
-              draft ->
-                  LoadDecisions.unloaded(
-                      draft, new AgentReport.Unloaded(anyGeneration(), 1, 1, 1)));
+      case 8 -> commit(draft -> LoadDecisions.unloaded(draft, anyGeneration(), 1, 1, 1));
       case 9 -> failOrQuarantine();
       case 10 -> nodeChanges();
       case 11, 12 -> preheat();
@@ -92,7 +88,7 @@ final class Histories {
     LeaseRequest request =
         new LeaseRequest(
             RANGES.get(random.nextInt(RANGES.size())),
-            new LeaseReply.Asked(ID.component(), new LeaseHolder(task, attempt)),
+            new LeaseRequest.Asked(ID.component(), new LeaseHolder(task, attempt)),
             incarnation,
             random.nextInt(4) == 0 ? "ended a node" : "",
             null);
@@ -112,9 +108,7 @@ final class Histories {
 
   private void loaded(PendingEvents draft, long generation) {
     LoadDecisions.downloading(
-        draft,
-        new AgentReport.Downloading(
-            generation, Download.begun(versionOf(generation), 1, List.of())));
+        draft, generation, Download.begun(versionOf(generation), 1, List.of()));
     LoadDecisions.verifying(draft, generation);
     LoadDecisions.loaded(draft, generation, 1, 1);
   }
@@ -125,12 +119,11 @@ final class Histories {
 
   private void failOrQuarantine() {
     long generation = anyGeneration();
-    AgentReport.Stage stage =
-        random.nextBoolean() ? AgentReport.Stage.FETCH : AgentReport.Stage.LOAD;
+    LoadStage stage = random.nextBoolean() ? LoadStage.FETCH : LoadStage.LOAD;
     commit(
         draft ->
             LoadDecisions.failed(
-                draft, new AgentReport.LoadFailed(generation, stage, "no", true), nowMs + 200));
+                draft, generation, new LoadDecisions.Failure(stage, "no", true), nowMs + 200));
     if (random.nextInt(20) == 0) {
       commit(draft -> LoadDecisions.quarantined(draft, anyGeneration(), "one bit"));
     }
@@ -140,8 +133,7 @@ final class Histories {
     Version version = VERSIONS.get(random.nextInt(VERSIONS.size()));
     commit(draft -> Preheating.order(draft, ID.component(), version, releases));
     if (random.nextBoolean()) {
-      AgentReport.Holding holding =
-          new AgentReport.Holding(version, FakeReleases.rootOf(version), 1);
+      CachedVersion holding = new CachedVersion(version, FakeReleases.rootOf(version), 1);
       commit(draft -> Preheating.fetched(draft, new AgentReport.Fetched(holding, null)));
     } else {
       commit(draft -> Preheating.fetching(draft, Download.begun(version, 1, List.of())));
@@ -172,10 +164,10 @@ final class Histories {
               .map(Slot::generation)
               .filter(generation -> random.nextInt(4) > 0)
               .collect(Collectors.toSet());
-      List<AgentReport.Holding> holdings =
+      List<CachedVersion> holdings =
           VERSIONS.stream()
               .filter(version -> random.nextBoolean())
-              .map(is -> new AgentReport.Holding(is, FakeReleases.rootOf(is), 1))
+              .map(is -> new CachedVersion(is, FakeReleases.rootOf(is), 1))
               .toList();
       commit(
           draft ->

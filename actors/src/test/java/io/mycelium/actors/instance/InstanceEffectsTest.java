@@ -64,14 +64,12 @@ class InstanceEffectsTest {
 
   @Test
   void load_thatFails_isWitnessedOnlyIfTheReleaseIsTheCause() {
-    happened(
-        new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "SERVICE_MISSING", true, 9));
+    happened(new ComponentEvent.LoadFailed(ONE, 1, LoadStage.LOAD, "SERVICE_MISSING", true, 9));
     String full = new LoadException(LoadException.Reason.STORAGE_FAILED, "no room").coded();
-    happened(new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, full, false, 9));
+    happened(new ComponentEvent.LoadFailed(ONE, 1, LoadStage.LOAD, full, false, 9));
     String open = new LoadException(LoadException.Reason.SANDBOX_MISSING, "no bwrap").coded();
-    happened(new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, open, false, 9));
-    happened(
-        new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "START_FAILED", false, 9));
+    happened(new ComponentEvent.LoadFailed(ONE, 1, LoadStage.LOAD, open, false, 9));
+    happened(new ComponentEvent.LoadFailed(ONE, 1, LoadStage.LOAD, "START_FAILED", false, 9));
 
     assertThat(releases.seen).containsExactly("1.0.0 false by null: load: START_FAILED");
   }

@@ -71,8 +71,7 @@ class IsolationDecisionsTest {
   @Test
   void leak_ofAStartThatFailed_countsToo() {
     long generation = loading(ONE);
-    happened(
-        new ComponentEvent.LoadFailed(ONE, generation, AgentReport.Stage.LOAD, "no", false, 0));
+    happened(new ComponentEvent.LoadFailed(ONE, generation, LoadStage.LOAD, "no", false, 0));
     PendingEvents draft = new PendingEvents(state);
     LoadDecisions.leaked(draft, generation, "thread 'x'");
 
@@ -88,16 +87,14 @@ class IsolationDecisionsTest {
     IsolationDecisions.stalled(draft, generation, "ignores interrupts");
     assertThat(decided(draft))
         .containsExactly(new ComponentEvent.SlotStalled(ONE, generation, "ignores interrupts"));
-    happened(
-        new ComponentEvent.LoadFailed(ONE, generation, AgentReport.Stage.LOAD, "no", false, 0));
+    happened(new ComponentEvent.LoadFailed(ONE, generation, LoadStage.LOAD, "no", false, 0));
 
     assertThat(leaks(ONE)).hasAtLeastOneElementOfType(ComponentEvent.IsolationRaised.class);
   }
 
   private List<ComponentEvent> endsTheNode(long generation) {
     PendingEvents draft = new PendingEvents(state);
-    IsolationDecisions.endedNode(
-        draft, new AgentReport.EndedNode(ONE, generation, "by demo.Main.run"));
+    IsolationDecisions.endedNode(draft, ONE, generation, "by demo.Main.run");
     return decided(draft);
   }
 
@@ -155,8 +152,7 @@ class IsolationDecisionsTest {
     happened(
         new ComponentEvent.SlotActivated(generation, 1, 1), new ComponentEvent.LeaseGranted(lease));
     PendingEvents draft = new PendingEvents(state);
-    IsolationDecisions.died(
-        draft, new AgentReport.Died(generation, "137"), 1000, deaths -> Duration.ofMillis(deaths));
+    IsolationDecisions.died(draft, generation, "137", 1000, deaths -> Duration.ofMillis(deaths));
     assertThat(draft.events()).first().isEqualTo(new ComponentEvent.LeaseVoided(lease, "137"));
     return decided(draft);
   }

@@ -97,7 +97,7 @@ class LeaseBatchesTest {
     writes.store();
 
     assertThat(described(write)).containsExactly("component.lease-released bob first");
-    assertThat(instance.refused().kind()).isEqualTo(LeaseReply.Kind.NODE_ENDED);
+    assertThat(instance.refused().kind()).isEqualTo(LeaseVerdict.Kind.NODE_ENDED);
   }
 
   @ParameterizedTest(name = "stored: {0}")

@@ -59,8 +59,8 @@ final class LeaseLifecycleTest {
     LeaseVerdict ended = instance.acquire(holder("a", 1), VersionRange.ANY, INCARNATION - 1, "");
     instance.draft.add(new ComponentEvent.NodeLost(INCARNATION));
 
-    assertThat(refused(ended).kind()).isEqualTo(LeaseReply.Kind.NODE_ENDED);
-    assertThat(refused(instance.acquire("a")).kind()).isEqualTo(LeaseReply.Kind.NODE_ENDED);
+    assertThat(refused(ended).kind()).isEqualTo(LeaseVerdict.Kind.NODE_ENDED);
+    assertThat(refused(instance.acquire("a")).kind()).isEqualTo(LeaseVerdict.Kind.NODE_ENDED);
   }
 
   @Test

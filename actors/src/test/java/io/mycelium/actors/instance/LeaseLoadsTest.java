@@ -46,7 +46,7 @@ final class LeaseLoadsTest {
   void request_forAQuarantinedBundle_isRefusedForGood() {
     LeaseVerdict.Refuse refusal = refused(instance.quarantine(ONE).acquire("a"));
 
-    assertThat(refusal.kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
+    assertThat(refusal.kind()).isEqualTo(LeaseVerdict.Kind.LOAD_FAILED);
     assertThat(instance.loading()).isEmpty();
   }
 
@@ -141,7 +141,7 @@ final class LeaseLoadsTest {
         new ComponentEvent.LoadFailed(
             version,
             instance.state().generation(),
-            AgentReport.Stage.LOAD,
+            LoadStage.LOAD,
             "no main class",
             retryable,
             RETRY_AT_MS));

@@ -58,7 +58,7 @@ final class LeaseModel {
   }
 
   LeaseVerdict acquire(LeaseHolder holder, VersionRange range, long incarnation, String suspicion) {
-    LeaseReply.Asked asked = new LeaseReply.Asked(Histories.ID.component(), holder);
+    LeaseRequest.Asked asked = new LeaseRequest.Asked(Histories.ID.component(), holder);
     return rules.acquire(
         draft, new LeaseRequest(range, asked, incarnation, suspicion, null), nowMs);
   }

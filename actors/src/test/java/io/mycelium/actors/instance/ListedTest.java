@@ -76,7 +76,7 @@ class ListedTest {
     entity.runCommand(new ComponentCommand.Registered(1));
     entity.runCommand(
         new AgentReport.InventoryIs(
-            List.of(), List.of(new AgentReport.Holding(ONE, FakeReleases.rootOf(ONE), 10))));
+            List.of(), List.of(new CachedVersion(ONE, FakeReleases.rootOf(ONE), 10))));
 
     assertThat(toldWhenAsked()).containsExactly(REGISTER);
     assertThat(entity.getState().state().registered()).isTrue();
@@ -90,7 +90,7 @@ class ListedTest {
     Digest root = FakeReleases.rootOf(ONE);
     entity.runCommand(new ComponentCommand.Registered(1));
     entity.runCommand(
-        new AgentReport.InventoryIs(List.of(), List.of(new AgentReport.Holding(ONE, root, 10))));
+        new AgentReport.InventoryIs(List.of(), List.of(new CachedVersion(ONE, root, 10))));
     entity.restart();
     entity.runCommand(new AgentReport.InventoryIs(List.of(), List.of(), Set.of(root), 0));
     assertThat(phase()).isEqualTo(Bundle.Phase.CACHED);

@@ -131,7 +131,7 @@ final class LiveInstance {
     tell(
         new AgentReport.Cached(
             slot.generation(),
-            new AgentReport.BundleEvidence(
+            new BundleEvidence(
                 root, root, new KeyId("e".repeat(64)), "allowed", List.of(), 10, 5, 0, 0)));
     loaded();
   }
@@ -142,7 +142,7 @@ final class LiveInstance {
   }
 
   /** The generation that was ordered last does not work. */
-  void fails(AgentReport.Stage stage, String reason) {
+  void fails(LoadStage stage, String reason) {
     tell(new AgentReport.LoadFailed(last().generation(), stage, reason, false));
   }
 
@@ -194,7 +194,7 @@ final class LiveInstance {
                 .toList(),
             Arrays.stream(versions)
                 .map(Version::parse)
-                .map(is -> new AgentReport.Holding(is, FakeReleases.rootOf(is), 10))
+                .map(is -> new CachedVersion(is, FakeReleases.rootOf(is), 10))
                 .toList()));
   }
 

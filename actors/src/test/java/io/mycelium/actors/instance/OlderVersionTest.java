@@ -31,18 +31,18 @@ class OlderVersionTest {
 
   @Test
   void newest_thatCannotBeFetched_isRefused_alsoForWhoComesLater() {
-    instance.fails(AgentReport.Stage.FETCH, "no source has it");
+    instance.fails(LoadStage.FETCH, "no source has it");
     assertThat(instance.state().liveSlots()).isEmpty();
     assertThat(instance.refused().reason()).isEqualTo("no source has it");
 
     instance.acquire("late", 1);
-    assertThat(instance.refused().kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
+    assertThat(instance.refused().kind()).isEqualTo(LeaseVerdict.Kind.LOAD_FAILED);
     assertThat(instance.state().liveSlots()).isEmpty();
   }
 
   @Test
   void newest_thatDoesNotStart_isTriedAgainLater() {
-    instance.fails(AgentReport.Stage.LOAD, "its start throws");
+    instance.fails(LoadStage.LOAD, "its start throws");
 
     instance.sweepAfter(LiveInstance.RETRY_MAX);
     instance.acquire("late", 1);
@@ -53,7 +53,7 @@ class OlderVersionTest {
 
   @Test
   void newest_onceItIsYanked_givesWay() {
-    instance.fails(AgentReport.Stage.LOAD, "its start throws");
+    instance.fails(LoadStage.LOAD, "its start throws");
     instance.releases.yank(Version.parse("1.2.0"));
     instance.acquire("late", 1);
 
@@ -63,7 +63,7 @@ class OlderVersionTest {
   @Test
   void pinned_thatDoesNotStart_isInsistedOn() {
     instance.releases.pin(Version.parse("1.2.0"));
-    instance.fails(AgentReport.Stage.LOAD, "its start throws");
+    instance.fails(LoadStage.LOAD, "its start throws");
 
     assertThat(instance.refused().reason()).isEqualTo("its start throws");
     assertThat(instance.state().liveSlots()).isEmpty();
@@ -71,7 +71,7 @@ class OlderVersionTest {
 
   @Test
   void newest_withoutMemoryForIt_isRefusedHere() {
-    instance.fails(AgentReport.Stage.MEMORY, "all is in use");
+    instance.fails(LoadStage.MEMORY, "all is in use");
 
     assertThat(instance.refused().reason()).isEqualTo("all is in use");
     assertThat(instance.state().liveSlots()).isEmpty();

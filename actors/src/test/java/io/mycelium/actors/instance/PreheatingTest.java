@@ -38,11 +38,11 @@ class PreheatingTest {
   private static final InstanceId ID = new InstanceId(NODE, new ComponentId("search"));
   private static final Version ONE = Version.parse("1.0.0");
   private static final Digest ROOT = FakeReleases.rootOf(ONE);
-  private static final AgentReport.Holding HOLDING = new AgentReport.Holding(ONE, ROOT, 10);
+  private static final CachedVersion HOLDING = new CachedVersion(ONE, ROOT, 10);
   private static final Cause CAUSE = Cause.of("ada", "preheat");
   private static final Duration LONG = Duration.ofDays(9);
-  private static final AgentReport.BundleEvidence EVIDENCE =
-      new AgentReport.BundleEvidence(
+  private static final BundleEvidence EVIDENCE =
+      new BundleEvidence(
           ROOT,
           ROOT,
           new KeyId("e".repeat(64)),
@@ -98,7 +98,7 @@ class PreheatingTest {
     return replies.receiveMessage();
   }
 
-  private void known(AgentReport.Holding... holdings) {
+  private void known(CachedVersion... holdings) {
     tell(new ComponentCommand.Registered(1));
     tell(new AgentReport.InventoryIs(List.of(), List.of(holdings)));
   }

@@ -117,7 +117,7 @@ class ReplacingTest {
       tell(
           new AgentReport.Cached(
               generation,
-              new AgentReport.BundleEvidence(
+              new BundleEvidence(
                   root, root, new KeyId("e".repeat(64)), "allowed", List.of(), 10, 5, 0, 0)));
       tell(new AgentReport.Loaded(generation, runner.getRef(), 7, 1_000));
     }
@@ -424,7 +424,7 @@ class ReplacingTest {
   void newTask_whileTheChosenReleaseFails_waitsAndLeavesTheOldOneToItsHolder() {
     x.releases.publish(x.id.component(), TWO);
     x.acquire("new", "*");
-    x.tell(new AgentReport.LoadFailed(2, AgentReport.Stage.FETCH, "no source has it", true));
+    x.tell(new AgentReport.LoadFailed(2, LoadStage.FETCH, "no source has it", true));
     x.acquire("new", "*");
 
     assertThat(x.state().leasesOf(1)).hasSize(1);
@@ -436,7 +436,7 @@ class ReplacingTest {
     x.releases.publish(x.id.component(), TWO);
     x.releases.pin(TWO);
     x.acquire("new", "*");
-    x.tell(new AgentReport.LoadFailed(2, AgentReport.Stage.FETCH, "no source has it", true));
+    x.tell(new AgentReport.LoadFailed(2, LoadStage.FETCH, "no source has it", true));
     x.acquire("new", "*");
 
     assertThat(x.state().leasesOf(1)).hasSize(1);

@@ -59,7 +59,7 @@ class RolledBackTest {
   @Test
   void oldVersion_thatDoesNotStart_isTriedAgainLaterAndDrainsNothing() {
     rollsBack();
-    instance.fails(AgentReport.Stage.LOAD, "its start throws");
+    instance.fails(LoadStage.LOAD, "its start throws");
     instance.sweepAfter(Duration.ZERO);
     assertThat(instance.state().generation()).isEqualTo(3);
     assertThat(held()).isEqualTo(Slot.Phase.ACTIVE);

@@ -60,7 +60,7 @@ class SuspicionTest {
 
   @Test
   void suspect_whereThereCanBeNoProcess_runsAsTheOthersDo() {
-    instance.fails(AgentReport.Stage.LOAD, "asks for more memory than a process may have");
+    instance.fails(LoadStage.LOAD, "asks for more memory than a process may have");
 
     assertThat(instance.granted().generation()).isEqualTo(1);
     assertThat(instance.state().bundles().getFirst().failures()).isZero();

@@ -18,6 +18,7 @@ import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseRequest;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.body.NetworkTask;
@@ -353,7 +354,7 @@ final class AdoptionTest {
           task.runCommand(
               new TaskCommand.FromInstance(
                   new LeaseReply.Refused(
-                      new LeaseReply.Asked(SEARCH, lease(2).holder()), "revoked", false)));
+                      new LeaseRequest.Asked(SEARCH, lease(2).holder()), "revoked", false)));
       default -> {
         task.<TaskReply>runCommand(to -> new TaskCommand.Move(OWN, CAUSE, to));
         task.runCommand(new TaskCommand.TryPlace());

@@ -10,6 +10,8 @@ import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseRequest;
+import io.mycelium.actors.instance.LeaseVerdict;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.placement.FleetView;
@@ -78,10 +80,10 @@ class RoomMovesTest {
     TaskState.Placed first = onNodeOne(Tasks.with("priority=0"));
     Duration limit = Duration.ofMinutes(10);
     long late = Duration.ofDays(1).toNanos();
-    var asked = new LeaseReply.Asked(Tasks.SEARCH, new LeaseHolder(TASK, 1));
+    var asked = new LeaseRequest.Asked(Tasks.SEARCH, new LeaseHolder(TASK, 1));
     AttemptProgress memory = new AttemptProgress(1, 0);
     memory.versionLimit(
-        new LeaseReply.Refused(asked, "full", true, LeaseReply.Kind.OTHER, true), 0);
+        new LeaseReply.Refused(asked, "full", true, LeaseVerdict.Kind.OTHER, true), 0);
     assertThat(memory.unprepared(first, limit, withRoom(1), late)).as("the only node").isEmpty();
 
     FleetView two = withRoom(1, 1);

@@ -19,6 +19,7 @@ import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseRequest;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
@@ -97,8 +98,8 @@ class TaskActorTest {
     return instances.messages(ComponentCommand.Acquire.class).getLast();
   }
 
-  private static LeaseReply.Asked asked(long attempt) {
-    return new LeaseReply.Asked(SEARCH, new LeaseHolder(TASK, attempt));
+  private static LeaseRequest.Asked asked(long attempt) {
+    return new LeaseRequest.Asked(SEARCH, new LeaseHolder(TASK, attempt));
   }
 
   private Lease placedLease(long attempt) {

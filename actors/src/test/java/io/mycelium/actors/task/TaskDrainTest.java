@@ -12,6 +12,8 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseRequest;
+import io.mycelium.actors.instance.LeaseVerdict;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.body.NetworkTask;
@@ -67,10 +69,10 @@ class TaskDrainTest {
   }
 
   private void refuseAndPlaceAgain() {
-    var asked = new LeaseReply.Asked(SEARCH, new LeaseHolder(TASK, placed().attempt()));
+    var asked = new LeaseRequest.Asked(SEARCH, new LeaseHolder(TASK, placed().attempt()));
     task.runCommand(
         new TaskCommand.FromInstance(
-            new LeaseReply.Refused(asked, "drained", false, LeaseReply.Kind.DRAINED)));
+            new LeaseReply.Refused(asked, "drained", false, LeaseVerdict.Kind.DRAINED)));
     task.runCommand(new TaskCommand.TryPlace());
     assertThat(task.getState().state()).as("in the backoff").isInstanceOf(TaskState.Waiting.class);
     nanos.addAndGet(TaskDecisions.MAX_BACKOFF.toNanos());

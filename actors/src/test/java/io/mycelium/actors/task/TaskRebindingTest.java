@@ -18,6 +18,7 @@ import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.LeaseRequest;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.node.NodeActor;
@@ -148,7 +149,7 @@ class TaskRebindingTest {
 
   private static LeaseReply refusal(ComponentId component, String reason) {
     return new LeaseReply.Refused(
-        new LeaseReply.Asked(component, new LeaseHolder(TASK, 1)), reason, false);
+        new LeaseRequest.Asked(component, new LeaseHolder(TASK, 1)), reason, false);
   }
 
   private TaskReply.Description describe() {

@@ -6,7 +6,7 @@ import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.Roles;
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
@@ -331,7 +331,7 @@ final class CauseChain {
     }
   }
 
-  private static void putEvidence(Map<String, Object> facts, AgentReport.BundleEvidence evidence) {
+  private static void putEvidence(Map<String, Object> facts, BundleEvidence evidence) {
     facts.putAll(
         new CauseStepFacts.Evidence(
                 evidence.key().hex(),

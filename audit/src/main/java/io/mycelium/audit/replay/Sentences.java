@@ -2,7 +2,7 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
@@ -286,7 +286,7 @@ final class Sentences {
         .collect(Collectors.joining(", "));
   }
 
-  private static String sources(AgentReport.BundleEvidence evidence) {
+  private static String sources(BundleEvidence evidence) {
     String sources =
         evidence.sources().stream()
             .filter(source -> source.transferredBytes() > 0)

@@ -1,10 +1,10 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -150,7 +150,7 @@ final class WhatIfReplay {
     private void failed(ComponentEvent.LoadFailed event) {
       slots.remove(event.generation());
       node.retain(held(event.version()));
-      if (event.stage() == AgentReport.Stage.MEMORY) {
+      if (event.stage() == LoadStage.MEMORY) {
         recorded.add(Measure.REFUSALS, 1);
         simulated.add(Measure.REFUSALS, query.memoryBytes() == null ? 1 : 0);
       }

@@ -3,7 +3,7 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetSupervisor;
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
@@ -140,8 +140,7 @@ public final class WrittenLog extends MemoryJournal {
         component,
         new ComponentEvent.BundleCached(
             VERSION,
-            new AgentReport.BundleEvidence(
-                ROOT, ROOT, key, "allowed", sources, BUNDLE_BYTES, 1, 1, 0)));
+            new BundleEvidence(ROOT, ROOT, key, "allowed", sources, BUNDLE_BYTES, 1, 1, 0)));
   }
 
   /** The report of the load names no task, as in a log of 0.1.0. */

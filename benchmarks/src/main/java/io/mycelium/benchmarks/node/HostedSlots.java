@@ -5,8 +5,9 @@ import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.Slots;
-import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.AttemptOffer;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
@@ -101,7 +102,7 @@ final class HostedSlots implements Bundles, Slots, SlotTasks {
   }
 
   @Override
-  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Bundles.Progress progress) {
+  public Optional<BundleEvidence> fetch(Wanted wanted, Bundles.Progress progress) {
     Digest root = wanted.root();
     if (held.putIfAbsent(root, wanted) != null) {
       return Optional.empty();
@@ -109,8 +110,7 @@ final class HostedSlots implements Bundles, Slots, SlotTasks {
     progress.verifying();
     changed.accept(roots());
     return Optional.of(
-        new AgentReport.BundleEvidence(
-            root, root, KeyId.of(root), "allowed", List.of(), BYTES, 1, 1, 0));
+        new BundleEvidence(root, root, KeyId.of(root), "allowed", List.of(), BYTES, 1, 1, 0));
   }
 
   @Override
@@ -124,10 +124,10 @@ final class HostedSlots implements Bundles, Slots, SlotTasks {
   }
 
   @Override
-  public List<AgentReport.Holding> holdings(ComponentId component) {
+  public List<CachedVersion> holdings(ComponentId component) {
     return held.values().stream()
         .filter(each -> each.component().equals(component))
-        .map(each -> new AgentReport.Holding(each.version(), each.root(), BYTES))
+        .map(each -> new CachedVersion(each.version(), each.root(), BYTES))
         .toList();
   }
 

@@ -5,7 +5,8 @@ import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.fetch.PeerFirstBundles;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.spore.HoldingsFilter;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
@@ -91,9 +92,9 @@ public final class HeldBundles implements Bundles {
   }
 
   @Override
-  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
+  public Optional<BundleEvidence> fetch(Wanted wanted, Progress progress) {
     long start = System.nanoTime();
-    Optional<AgentReport.BundleEvidence> evidence;
+    Optional<BundleEvidence> evidence;
     try {
       evidence = bundles.fetch(wanted, progress);
     } catch (RuntimeException e) {
@@ -120,7 +121,7 @@ public final class HeldBundles implements Bundles {
   }
 
   @Override
-  public List<AgentReport.Holding> holdings(ComponentId component) {
+  public List<CachedVersion> holdings(ComponentId component) {
     return bundles.holdings(component);
   }
 

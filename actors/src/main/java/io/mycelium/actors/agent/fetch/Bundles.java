@@ -1,6 +1,7 @@
 package io.mycelium.actors.agent.fetch;
 
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.instance.Download;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
@@ -27,7 +28,7 @@ public interface Bundles {
    * @return why a fetched bundle was accepted; empty if it was already on disk
    * @throws BundleException when the bundle is unavailable or differs from the published one
    */
-  Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress);
+  Optional<BundleEvidence> fetch(Wanted wanted, Progress progress);
 
   /** The complete bundles of all components. */
   Set<Digest> roots();
@@ -36,7 +37,7 @@ public interface Bundles {
   Set<ComponentId> components();
 
   /** The complete bundles of a component. */
-  List<AgentReport.Holding> holdings(ComponentId component);
+  List<CachedVersion> holdings(ComponentId component);
 
   /**
    * The remaining retention of an unused bundle, which is the longest that any release with its

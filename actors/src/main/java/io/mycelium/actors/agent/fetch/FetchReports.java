@@ -1,8 +1,9 @@
 package io.mycelium.actors.agent.fetch;
 
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.AgentReport.Stage;
+import io.mycelium.actors.instance.BundleEvidence;
 import io.mycelium.actors.instance.Download;
+import io.mycelium.actors.instance.LoadStage;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -25,7 +26,7 @@ public record FetchReports(long generation, Consumer<AgentReport> reports)
   }
 
   /** The bundle is on disk now. */
-  public void cached(AgentReport.BundleEvidence evidence) {
+  public void cached(BundleEvidence evidence) {
     reports.accept(new AgentReport.Cached(generation, evidence));
   }
 
@@ -36,11 +37,13 @@ public record FetchReports(long generation, Consumer<AgentReport> reports)
           ? new AgentReport.Quarantined(generation, text(bundle))
           : new AgentReport.LoadFailed(
               generation,
-              bundle.kind() == BundleException.Kind.UNENTITLED ? Stage.UNENTITLED : Stage.FETCH,
+              bundle.kind() == BundleException.Kind.UNENTITLED
+                  ? LoadStage.UNENTITLED
+                  : LoadStage.FETCH,
               text(bundle),
               bundle.kind() == BundleException.Kind.UNAVAILABLE);
     }
-    return new AgentReport.LoadFailed(generation, Stage.FETCH, text(failure), true);
+    return new AgentReport.LoadFailed(generation, LoadStage.FETCH, text(failure), true);
   }
 
   /** Ends a fetch before its first byte where this node can't read the bundle. */

@@ -1,6 +1,7 @@
 package io.mycelium.actors.agent.fetch;
 
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
@@ -103,7 +104,7 @@ public final class PeerFirstBundles implements Bundles {
   }
 
   @Override
-  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
+  public Optional<BundleEvidence> fetch(Wanted wanted, Progress progress) {
     VerifiedManifest manifest = manifestOf(wanted);
     Optional<String> refusal = origins.refusal().apply(wanted.root());
     if (refusal.isPresent()) {
@@ -201,10 +202,9 @@ public final class PeerFirstBundles implements Bundles {
     }
   }
 
-  private static AgentReport.BundleEvidence evidence(
-      VerifiedManifest manifest, DownloadReport report) {
+  private static BundleEvidence evidence(VerifiedManifest manifest, DownloadReport report) {
     String liars = blame(report);
-    return new AgentReport.BundleEvidence(
+    return new BundleEvidence(
         manifest.manifest().root(),
         manifest.envelopeDigest(),
         manifest.manifest().publisher(),
@@ -237,8 +237,8 @@ public final class PeerFirstBundles implements Bundles {
   }
 
   @Override
-  public List<AgentReport.Holding> holdings(ComponentId component) {
-    List<AgentReport.Holding> holdings = new ArrayList<>();
+  public List<CachedVersion> holdings(ComponentId component) {
+    List<CachedVersion> holdings = new ArrayList<>();
     for (Holding holding : cache.holdings()) {
       if (holding.complete()) {
         cache.releases(holding.root()).stream()
@@ -246,7 +246,7 @@ public final class PeerFirstBundles implements Bundles {
             .forEach(
                 release ->
                     holdings.add(
-                        new AgentReport.Holding(
+                        new CachedVersion(
                             release.version(), holding.root(), holding.contentBytes())));
       }
     }

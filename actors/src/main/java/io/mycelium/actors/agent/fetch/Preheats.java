@@ -2,6 +2,8 @@ package io.mycelium.actors.agent.fetch;
 
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.instance.Download;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +38,7 @@ public final class Preheats {
   }
 
   private AgentReport fetch(AgentCommand.Fetch order, Wanted wanted) {
-    Optional<AgentReport.BundleEvidence> evidence =
+    Optional<BundleEvidence> evidence =
         bundles.fetch(
             wanted,
             new Bundles.Progress() {
@@ -50,11 +52,11 @@ public final class Preheats {
               @Override
               public void verifying() {}
             });
-    AgentReport.Holding holding =
+    CachedVersion holding =
         bundles.holdings(order.component()).stream()
             .filter(is -> is.root().equals(order.root()))
             // Another release may have the same content.
-            .map(is -> new AgentReport.Holding(order.version(), is.root(), is.contentBytes()))
+            .map(is -> new CachedVersion(order.version(), is.root(), is.contentBytes()))
             .findFirst()
             .orElseThrow(
                 () ->

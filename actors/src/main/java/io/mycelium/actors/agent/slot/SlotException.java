@@ -1,6 +1,6 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.actors.instance.AgentReport.Stage;
+import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.runtime.LoadException;
 import java.io.Serial;
 import java.util.regex.Pattern;
@@ -16,7 +16,7 @@ public final class SlotException extends RuntimeException {
           "No space left on device|Disk quota exceeded|Too many open files|Cannot allocate memory"
               + "|Resource temporarily unavailable");
 
-  private final Stage stage;
+  private final LoadStage stage;
   private final boolean stalled;
   private final boolean passing;
   private final transient Slots.@Nullable Left left;
@@ -33,11 +33,15 @@ public final class SlotException extends RuntimeException {
    * @param left the partly started slot; null for none
    */
   public SlotException(String message, boolean stalled, Slots.@Nullable Left left) {
-    this(message, Stage.LOAD, stalled, false, left);
+    this(message, LoadStage.LOAD, stalled, false, left);
   }
 
   private SlotException(
-      String message, Stage stage, boolean stalled, boolean passing, Slots.@Nullable Left left) {
+      String message,
+      LoadStage stage,
+      boolean stalled,
+      boolean passing,
+      Slots.@Nullable Left left) {
     super(message);
     this.stage = stage;
     this.stalled = stalled;
@@ -47,27 +51,27 @@ public final class SlotException extends RuntimeException {
 
   /** The same load may succeed soon. */
   static SlotException passing(String message) {
-    return new SlotException(message, Stage.LOAD, false, true, null);
+    return new SlotException(message, LoadStage.LOAD, false, true, null);
   }
 
   /** A tier has refused the load; {@code message} is the text to report for that. */
   static SlotException refused(
       LoadException refusal, String message, boolean stalled, Slots.@Nullable Left left) {
-    return new SlotException(message, Stage.LOAD, stalled, refusal.passes(), left);
+    return new SlotException(message, LoadStage.LOAD, stalled, refusal.passes(), left);
   }
 
   /** The bundle is encrypted, and no key of this node opens it. */
   static SlotException withoutKey(String message) {
-    return new SlotException(message, Stage.UNENTITLED, false, false, null);
+    return new SlotException(message, LoadStage.UNENTITLED, false, false, null);
   }
 
   /** The security policy does not allow the load on this node, or can't be asked. */
   public static SlotException notAllowed(String message) {
-    return new SlotException(message, Stage.UNENTITLED, false, false, null);
+    return new SlotException(message, LoadStage.UNENTITLED, false, false, null);
   }
 
   /** The stage at which the load failed. */
-  public Stage stage() {
+  public LoadStage stage() {
     return stage;
   }
 

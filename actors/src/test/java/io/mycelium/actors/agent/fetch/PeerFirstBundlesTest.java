@@ -10,7 +10,8 @@ import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.agent.peer.PeerReputation;
 import io.mycelium.actors.agent.peer.PeerSearch;
 import io.mycelium.actors.agent.peer.RecentRequesters;
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.BundleEvidence;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.Cards;
@@ -167,12 +168,12 @@ class PeerFirstBundlesTest {
   @Test
   void fetch_withoutPeers_comesFromTheTrustedSource_once() {
     Bundles first = node("first", NOBODY);
-    AgentReport.BundleEvidence evidence = first.fetch(wanted, silent).orElseThrow();
+    BundleEvidence evidence = first.fetch(wanted, silent).orElseThrow();
     assertThat(evidence.sources()).hasSize(1);
     assertThat(evidence.sources().getFirst().transferredBytes()).isEqualTo(CONTENT_BYTES);
     assertThat(evidence.key()).isEqualTo(PUBLISHER.id());
     assertThat(first.holdings(wanted.component()))
-        .containsExactly(new AgentReport.Holding(wanted.version(), wanted.root(), CONTENT_BYTES));
+        .containsExactly(new CachedVersion(wanted.version(), wanted.root(), CONTENT_BYTES));
     assertThat(first.fetch(wanted, silent)).isEmpty();
   }
 
@@ -198,8 +199,7 @@ class PeerFirstBundlesTest {
     openDoor(cache);
 
     PeerSearch search = search(firstNode.id(), secondNode.id());
-    AgentReport.BundleEvidence evidence =
-        node("second", search).fetch(wanted, silent).orElseThrow();
+    BundleEvidence evidence = node("second", search).fetch(wanted, silent).orElseThrow();
     assertThat(evidence.sources())
         .contains(
             new SourceBytes(
@@ -361,7 +361,7 @@ class PeerFirstBundlesTest {
     Bundles after = new PeerFirstBundles(disk(cache), idle(), NOTHING_KNOWN, () -> 0, () -> now);
 
     assertThat(after.holdings(wanted.component()))
-        .containsExactly(new AgentReport.Holding(wanted.version(), wanted.root(), CONTENT_BYTES));
+        .containsExactly(new CachedVersion(wanted.version(), wanted.root(), CONTENT_BYTES));
     assertThat(after.holdings(new ComponentId("other"))).isEmpty();
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.agent.FakeBundles;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.api.ComponentId;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class PreheatsTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
-  private static final AgentReport.Holding HOLDING = new AgentReport.Holding(ONE, ROOT, 10);
+  private static final CachedVersion HOLDING = new CachedVersion(ONE, ROOT, 10);
 
   private final FakeBundles bundles = new FakeBundles();
   private final TestProbe<AgentReport> brain = KIT.createTestProbe(AgentReport.class);

@@ -2,7 +2,7 @@ package io.mycelium.actors.agent.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.Published;
 import io.mycelium.api.ComponentId;
@@ -127,7 +127,7 @@ class SharedContentTest {
 
     assertThat(bundles().components()).containsExactlyInAnyOrder(FIRST, FETCHED, LAST);
     assertThat(bundles().holdings(FIRST))
-        .extracting(AgentReport.Holding::version)
+        .extracting(CachedVersion::version)
         .containsExactly(ONE, TWO);
     assertThat(bundles().holdings(FETCHED)).hasSize(1);
     assertThat(bundles().holdings(LAST)).hasSize(1);

@@ -9,8 +9,8 @@ import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.fetch.PeerFirstBundles;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.Download;
+import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -95,7 +95,7 @@ class RuntimeSlotsTest extends EchoSlots {
         .isInstanceOf(SlotException.class)
         .hasMessageContaining("is encrypted for the groups [" + group.publicKey().id())
         .extracting(failure -> ((SlotException) failure).stage())
-        .isEqualTo(AgentReport.Stage.UNENTITLED);
+        .isEqualTo(LoadStage.UNENTITLED);
     assertThat(folder.resolve("unpacked/echo-1")).doesNotExist();
     assertThat(slots().refusal(wanted("echo")).orElseThrow()).contains("this node belongs to none");
 
