@@ -11,7 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.mycelium.actors.event.EventType;
+import io.mycelium.runtime.event.EventType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -54,6 +54,7 @@ class ArchitectureTest {
       Pattern.compile(
           "io\\.mycelium\\.actors\\..*\\.(\\w*(State|Event|Decisions|Placement|Fold)"
               + "|Reconciling|CatchUp|NetworkTask|Work)"
+              + "|io\\.mycelium\\.runtime\\.lifecycle\\.\\w*(State|Event|Decisions|Fold)"
               + "|io\\.mycelium\\.distribution\\.(swarm|release)\\.\\w+"
               + "|io\\.mycelium\\.distribution\\.(MerkleTree|PersistentMap)");
 
@@ -255,7 +256,8 @@ class ArchitectureTest {
 
   /** All records with a stored name, and all types that a field of one of them may hold. */
   private static List<JavaClass> stored() {
-    JavaClasses actors = module("actors");
+    List<JavaClass> actors = new ArrayList<>(module("actors"));
+    actors.addAll(module("component-runtime"));
     Deque<JavaClass> next = new ArrayDeque<>();
     actors.stream().filter(type -> type.isAnnotatedWith(EventType.class)).forEach(next::add);
     // An event that lacks the name is found by the interface that it belongs to.
@@ -266,7 +268,8 @@ class ArchitectureTest {
     Set<JavaClass> stored = new LinkedHashSet<>();
     while (!next.isEmpty()) {
       JavaClass type = next.pop();
-      if (!type.getName().startsWith("io.mycelium.actors.") || !seen.add(type)) {
+      if (!type.getName().matches("io\\.mycelium\\.(actors|runtime\\.(lifecycle|version))\\..*")
+          || !seen.add(type)) {
         continue;
       }
       if (type.isInterface()) {

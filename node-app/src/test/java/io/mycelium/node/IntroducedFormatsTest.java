@@ -2,7 +2,6 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.Version;
@@ -12,6 +11,7 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.runtime.event.EventType;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -66,7 +66,7 @@ class IntroducedFormatsTest {
   @Test
   void storedTypesThatCanNameFiles_areKnownToTheReferences() throws Exception {
     Set<String> naming = new TreeSet<>();
-    for (Class<?> type : typesOfActors()) {
+    for (Class<?> type : typesWithFormats()) {
       EventType stored = type.getAnnotation(EventType.class);
       if (stored != null) {
         Set<Class<?>> carried = new HashSet<>();
@@ -95,13 +95,15 @@ class IntroducedFormatsTest {
             "task.succeeded");
   }
 
-  private static List<Class<?>> typesOfActors() throws IOException, ClassNotFoundException {
+  private static List<Class<?>> typesWithFormats() throws IOException, ClassNotFoundException {
     List<Class<?>> types = new ArrayList<>();
-    Path classes = Rooms.ROOT.resolve("actors/target/classes");
-    try (Stream<Path> files = Files.walk(classes)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
-        String name = classes.relativize(file).toString().replace(".class", "").replace('/', '.');
-        types.add(Class.forName(name, false, EventType.class.getClassLoader()));
+    for (String module : List.of("actors", "component-runtime")) {
+      Path classes = Rooms.ROOT.resolve(module).resolve("target/classes");
+      try (Stream<Path> files = Files.walk(classes)) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+          String name = classes.relativize(file).toString().replace(".class", "").replace('/', '.');
+          types.add(Class.forName(name, false, EventType.class.getClassLoader()));
+        }
       }
     }
     return types;
@@ -110,7 +112,7 @@ class IntroducedFormatsTest {
   private static Set<String> formats() throws IOException, ClassNotFoundException {
     Set<String> formats = new TreeSet<>();
     Set<Class<?>> carried = new HashSet<>();
-    for (Class<?> type : typesOfActors()) {
+    for (Class<?> type : typesWithFormats()) {
       EventType stored = type.getAnnotation(EventType.class);
       if (stored != null) {
         formats.add("event %s v%d".formatted(stored.name(), stored.version()));

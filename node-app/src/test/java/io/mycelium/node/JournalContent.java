@@ -7,13 +7,13 @@ import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
+import io.mycelium.runtime.event.Openness;
 import java.util.List;
 
 /** All that a store holds, but its snapshots. */

@@ -1,6 +1,6 @@
 package io.mycelium.persistence;
 
-import io.mycelium.actors.event.Openness;
+import io.mycelium.runtime.event.Openness;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,6 +1,6 @@
 package io.mycelium.persistence;
 
-import io.mycelium.actors.event.Openness;
+import io.mycelium.runtime.event.Openness;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

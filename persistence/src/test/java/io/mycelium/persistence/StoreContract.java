@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.persistence.SnapshotStore.Snapshot;
 import io.mycelium.persistence.h2.JournalContract;
 import io.mycelium.persistence.h2.Ledgers;
 import io.mycelium.persistence.plugin.JournalStores;
+import io.mycelium.runtime.event.Openness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.instance.LeaseHolder;
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.registry.PolicedReleases;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.api.ComponentId;
@@ -9,6 +7,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.release.Release;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;

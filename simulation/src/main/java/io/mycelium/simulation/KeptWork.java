@@ -1,6 +1,6 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.testbed.LoggedEvent;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.role.LedgerStore;
@@ -8,6 +7,7 @@ import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.witness.WitnessLedger;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.fetch.Wanted;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

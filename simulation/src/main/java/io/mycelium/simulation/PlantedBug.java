@@ -10,11 +10,11 @@ import javax.tools.ToolProvider;
 /** Edits of the product that the simulation should find. They are made in a copy of one source. */
 enum PlantedBug {
   REUSED_GENERATION(
-      "actors/instance/LeaseDecisions",
+      "runtime/lifecycle/LeaseDecisions",
       "draft.state().generation() + 1",
       "draft.state().liveSlots().size() + 1"),
   LOST_NODE_GRANTS_LEASES(
-      "actors/instance/LeaseDecisions",
+      "runtime/lifecycle/LeaseDecisions",
       "state.lost() >= state.incarnation()",
       "state.lost() > state.incarnation()"),
   SKIPPED_RELEASE("actors/task/TaskActor", "leases.releaseAll(old, memory, origin);", ""),
@@ -24,7 +24,7 @@ enum PlantedBug {
       "{ replyTo.tell(accepted(TaskDecisions.fold(state, events))); yield carry(state, events); }"),
   REPEATED_START_RUNS_AGAIN("actors/agent/runner/TaskRunner", " || ended.containsKey(holder)", ""),
   LEASED_SLOT_UNLOADS(
-      "actors/instance/LoadDecisions", " && draft.state().refCount(slot.generation()) == 0", ""),
+      "runtime/lifecycle/LoadDecisions", " && draft.state().refCount(slot.generation()) == 0", ""),
   UNCHECKED_WITNESS_GRANT(
       "actors/witness/WitnessLedger", "grant.follows(reached, fleet, revoked)", "true"),
   DELAYED_RUN_IS_DROPPED(
@@ -66,7 +66,7 @@ enum PlantedBug {
       "secrets.encrypted().stream()",
       "Stream.<Encrypted>empty()"),
   EVERY_NODE_IS_A_CANARY(
-      "actors/version/UpdateRules",
+      "runtime/version/UpdateRules",
       "trial != null && trial.canaries().contains(node)",
       "trial != null"),
   OLD_COPY_RESTORES_A_TOKEN(
@@ -123,8 +123,13 @@ enum PlantedBug {
 
   static void compile(Path checkout, Path classes, String source, String right, String wrong)
       throws IOException {
+    String root = source.substring(0, source.indexOf('/'));
     String module =
-        source.startsWith("node/") ? "node-app" : source.substring(0, source.indexOf('/'));
+        switch (root) {
+          case "node" -> "node-app";
+          case "runtime" -> "component-runtime";
+          default -> root;
+        };
     Path original =
         checkout.resolve("%s/src/main/java/io/mycelium/%s.java".formatted(module, source));
     String text = Files.readString(original);

@@ -1,16 +1,16 @@
 package io.mycelium.simulation;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseEvent;
-import io.mycelium.actors.version.Evidence;
-import io.mycelium.actors.version.Rollout;
-import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.retention.Retained;
+import io.mycelium.runtime.lifecycle.Releases;
+import io.mycelium.runtime.version.Evidence;
+import io.mycelium.runtime.version.Rollout;
+import io.mycelium.runtime.version.UpdateRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.mycelium.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.InstanceId;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.testbed.LoggedEvent;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.agent.fetch.BundleException;
-import io.mycelium.actors.agent.fetch.BundleUses;
-import io.mycelium.actors.agent.fetch.Bundles;
-import io.mycelium.actors.agent.fetch.Wanted;
-import io.mycelium.actors.instance.BundleEvidence;
-import io.mycelium.actors.instance.CachedVersion;
-import io.mycelium.actors.instance.Download;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.runtime.fetch.BundleException;
+import io.mycelium.runtime.fetch.BundleUses;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.BundleEvidence;
+import io.mycelium.runtime.lifecycle.CachedVersion;
+import io.mycelium.runtime.lifecycle.Download;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

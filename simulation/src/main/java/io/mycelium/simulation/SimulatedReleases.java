@@ -1,6 +1,5 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -15,6 +14,7 @@ import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;

@@ -1,12 +1,12 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.health.Health;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.fetch.FetchReports;
 import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
 import io.mycelium.actors.agent.fetch.Preheats;
@@ -9,9 +8,10 @@ import io.mycelium.actors.agent.slot.DeferQuestion;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentCommand;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,12 +1,12 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.lifecycle.CachedVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

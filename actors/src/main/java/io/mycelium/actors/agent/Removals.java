@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.fetch.FetchReports;
 import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
 import io.mycelium.actors.agent.slot.SlotTable;
@@ -10,6 +9,7 @@ import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.fetch.Bundles;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

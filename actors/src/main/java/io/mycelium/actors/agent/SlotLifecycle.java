@@ -2,7 +2,6 @@ package io.mycelium.actors.agent;
 
 import io.mycelium.actors.agent.fetch.FetchReports;
 import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.memory.LoadGate;
 import io.mycelium.actors.agent.memory.MemoryKeeper;
 import io.mycelium.actors.agent.runner.TaskRunner;
@@ -13,8 +12,9 @@ import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.LoadStage;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;
 import java.util.Objects;

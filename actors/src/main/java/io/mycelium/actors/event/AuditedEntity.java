@@ -1,5 +1,6 @@
 package io.mycelium.actors.event;
 
+import io.mycelium.runtime.event.EventType;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package io.mycelium.actors.event;
 
+import io.mycelium.runtime.event.Folding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /**

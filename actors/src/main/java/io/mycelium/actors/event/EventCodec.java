@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Openness;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

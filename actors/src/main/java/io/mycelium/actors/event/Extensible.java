@@ -1,5 +1,7 @@
 package io.mycelium.actors.event;
 
+import io.mycelium.runtime.event.EventType;
+
 /** An event that keeps its {@link EventType#baseVersion} unless it uses an {@link Added} field. */
 public interface Extensible {
   /** Whether any added field has a value. */

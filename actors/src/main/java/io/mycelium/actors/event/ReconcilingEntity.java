@@ -1,5 +1,6 @@
 package io.mycelium.actors.event;
 
+import io.mycelium.runtime.event.Folding;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Function;

@@ -11,7 +11,7 @@
  * snapshot holds the head of the chain, so that the check continues after the snapshot.
  *
  * <p>Types are stored under the name and version of their {@link
- * io.mycelium.actors.event.EventType}, never under a class name, so classes may move. An older
+ * io.mycelium.runtime.event.EventType}, never under a class name, so classes may move. An older
  * version needs an upcast; a newer one is refused.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.mycelium.actors.fleet;
 
-import io.mycelium.actors.event.StoredWait;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.event.StoredWait;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.mycelium.actors.fleet;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.witness.WitnessGrant;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.event.EventType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

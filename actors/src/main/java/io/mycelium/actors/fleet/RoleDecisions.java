@@ -1,11 +1,11 @@
 package io.mycelium.actors.fleet;
 
-import io.mycelium.actors.event.StoredWait;
 import io.mycelium.actors.fleet.FleetEvent.PromotionStarted;
 import io.mycelium.actors.fleet.Roles.Preference;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.event.StoredWait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 

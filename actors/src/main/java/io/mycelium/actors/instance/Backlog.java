@@ -1,5 +1,6 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

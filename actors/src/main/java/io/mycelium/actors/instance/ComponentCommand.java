@@ -5,6 +5,8 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,8 @@ package io.mycelium.actors.instance;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Download;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

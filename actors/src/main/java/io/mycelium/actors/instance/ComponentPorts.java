@@ -2,6 +2,7 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.node.Drains;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;

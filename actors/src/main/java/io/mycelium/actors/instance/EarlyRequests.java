@@ -1,6 +1,7 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.lifecycle.LeaseRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;

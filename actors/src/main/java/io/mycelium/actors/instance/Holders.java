@@ -1,5 +1,7 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.runtime.lifecycle.Lease;
+
 /** The port through which an instance notifies the tasks that hold its leases. */
 @FunctionalInterface
 public interface Holders {

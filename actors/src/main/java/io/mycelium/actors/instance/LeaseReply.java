@@ -1,7 +1,9 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
-import io.mycelium.actors.instance.LeaseRequest.Asked;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseRequest.Asked;
+import io.mycelium.runtime.lifecycle.LeaseVerdict;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 

@@ -1,6 +1,9 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,6 +1,7 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.runtime.lifecycle.Bundle;
 
 /** The replies to {@link ComponentCommand.Preheat}. */
 public sealed interface PreheatReply extends WireMessage {

@@ -1,9 +1,17 @@
 package io.mycelium.actors.instance;
 
-import io.mycelium.actors.instance.ComponentEvent.BundleCached;
-import io.mycelium.actors.instance.ComponentEvent.BundleFound;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.lifecycle.Bundle;
+import io.mycelium.runtime.lifecycle.CachedVersion;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentEvent.BundleCached;
+import io.mycelium.runtime.lifecycle.ComponentEvent.BundleFound;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Download;
+import io.mycelium.runtime.lifecycle.LoadDecisions;
+import io.mycelium.runtime.lifecycle.PendingEvents;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.util.List;
 import java.util.Optional;
 

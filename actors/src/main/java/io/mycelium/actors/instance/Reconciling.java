@@ -1,11 +1,19 @@
 package io.mycelium.actors.instance;
 
-import io.mycelium.actors.instance.ComponentEvent.BundleFound;
-import io.mycelium.actors.instance.ComponentEvent.BundleRemoved;
-import io.mycelium.actors.instance.ComponentEvent.Incarnated;
-import io.mycelium.actors.instance.ComponentEvent.LeaseVoided;
-import io.mycelium.actors.instance.ComponentEvent.NodeLost;
-import io.mycelium.actors.instance.ComponentEvent.SlotLost;
+import io.mycelium.runtime.lifecycle.Bundle;
+import io.mycelium.runtime.lifecycle.CachedVersion;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentEvent.BundleFound;
+import io.mycelium.runtime.lifecycle.ComponentEvent.BundleRemoved;
+import io.mycelium.runtime.lifecycle.ComponentEvent.Incarnated;
+import io.mycelium.runtime.lifecycle.ComponentEvent.LeaseVoided;
+import io.mycelium.runtime.lifecycle.ComponentEvent.NodeLost;
+import io.mycelium.runtime.lifecycle.ComponentEvent.SlotLost;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.LoadDecisions;
+import io.mycelium.runtime.lifecycle.LoadStage;
+import io.mycelium.runtime.lifecycle.PendingEvents;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

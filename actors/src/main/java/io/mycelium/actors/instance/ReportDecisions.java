@@ -1,6 +1,17 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.api.Version;
+import io.mycelium.runtime.lifecycle.Bundle;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Deferring;
+import io.mycelium.runtime.lifecycle.Download;
+import io.mycelium.runtime.lifecycle.IsolationDecisions;
+import io.mycelium.runtime.lifecycle.LeaseDecisions;
+import io.mycelium.runtime.lifecycle.LeaseVerdict;
+import io.mycelium.runtime.lifecycle.LoadDecisions;
+import io.mycelium.runtime.lifecycle.LoadStage;
+import io.mycelium.runtime.lifecycle.PendingEvents;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

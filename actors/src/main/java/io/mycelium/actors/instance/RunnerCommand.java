@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.node.NodeInstances;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.lifecycle.InstanceId;
 
 /** Sends messages to the {@link ComponentActor} entities of one node. */
 public record ShardedInstances(NodeId node, Entities entities) implements NodeInstances {

@@ -1,5 +1,8 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.LeaseRequest;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

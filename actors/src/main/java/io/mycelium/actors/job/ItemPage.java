@@ -1,11 +1,11 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
+import io.mycelium.runtime.event.EventType;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

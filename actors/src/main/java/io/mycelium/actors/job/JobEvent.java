@@ -1,11 +1,11 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Openness;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
-import io.mycelium.actors.event.Folding;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;

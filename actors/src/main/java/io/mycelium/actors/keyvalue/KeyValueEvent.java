@@ -1,6 +1,6 @@
 package io.mycelium.actors.keyvalue;
 
-import io.mycelium.actors.event.EventType;
+import io.mycelium.runtime.event.EventType;
 import java.util.Arrays;
 
 /** The events of {@link KeyValueActor}. */

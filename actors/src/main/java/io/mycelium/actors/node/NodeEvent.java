@@ -1,7 +1,7 @@
 package io.mycelium.actors.node;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.event.EventType;
 
 /** The events of {@link NodeActor}. */
 public sealed interface NodeEvent {

@@ -1,9 +1,9 @@
 package io.mycelium.actors.node;
 
-import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.node.NodeEvent.StaleRefused;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.mycelium.actors.placement;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

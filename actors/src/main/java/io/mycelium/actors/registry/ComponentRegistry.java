@@ -1,12 +1,6 @@
 package io.mycelium.actors.registry;
 
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.placement.FleetView;
-import io.mycelium.actors.version.CompatibilityMatrix;
-import io.mycelium.actors.version.ComponentVersionRegistry;
-import io.mycelium.actors.version.DependencyResolver;
-import io.mycelium.actors.version.Resolution;
-import io.mycelium.actors.version.VersionBound;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
@@ -27,6 +21,12 @@ import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.TreeHead;
 import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.runtime.exec.HostOffer;
+import io.mycelium.runtime.lifecycle.Releases;
+import io.mycelium.runtime.version.CompatibilityMatrix;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
+import io.mycelium.runtime.version.DependencyResolver;
+import io.mycelium.runtime.version.Resolution;
+import io.mycelium.runtime.version.VersionBound;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.mycelium.actors.registry;
 
-import io.mycelium.actors.instance.LeaseHolder;
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
-import io.mycelium.actors.version.CompatibilityMatrix;
-import io.mycelium.actors.version.ComponentVersionRegistry;
-import io.mycelium.actors.version.UpdateRules;
-import io.mycelium.actors.version.VersionChoice;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
+import io.mycelium.runtime.lifecycle.Releases;
+import io.mycelium.runtime.version.CompatibilityMatrix;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
+import io.mycelium.runtime.version.UpdateRules;
+import io.mycelium.runtime.version.VersionChoice;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.mycelium.actors.release;
 
 import io.mycelium.actors.version.FleetKeys;
-import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.SightingCodec;
 import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.version.Rollout;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

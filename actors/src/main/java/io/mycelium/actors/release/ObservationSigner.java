@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.spore.CardSigner;
-import io.mycelium.actors.version.Evidence;
 import io.mycelium.actors.version.SightingCodec;
 import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.Evidence;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;

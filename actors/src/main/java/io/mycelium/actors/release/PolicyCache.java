@@ -1,10 +1,10 @@
 package io.mycelium.actors.release;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.version.CompatibilityMatrix;
-import io.mycelium.actors.version.SeenEvidence;
-import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.version.CompatibilityMatrix;
+import io.mycelium.runtime.version.SeenEvidence;
+import io.mycelium.runtime.version.UpdateRules;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

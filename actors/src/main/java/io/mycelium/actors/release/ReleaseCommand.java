@@ -2,12 +2,12 @@ package io.mycelium.actors.release;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
-import io.mycelium.actors.version.MaintenanceWindow;
-import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.UpdatePolicy;
-import io.mycelium.actors.version.Waves;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.MaintenanceWindow;
+import io.mycelium.runtime.version.RolloutPlan;
+import io.mycelium.runtime.version.UpdatePolicy;
+import io.mycelium.runtime.version.Waves;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -1,15 +1,15 @@
 package io.mycelium.actors.release;
 
-import io.mycelium.actors.version.ComponentVersionRegistry;
-import io.mycelium.actors.version.MaintenanceWindow;
-import io.mycelium.actors.version.PublishedVersion;
-import io.mycelium.actors.version.SeenEvidence;
-import io.mycelium.actors.version.UpdatePolicy;
-import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
+import io.mycelium.runtime.version.MaintenanceWindow;
+import io.mycelium.runtime.version.PublishedVersion;
+import io.mycelium.runtime.version.SeenEvidence;
+import io.mycelium.runtime.version.UpdatePolicy;
+import io.mycelium.runtime.version.UpdateRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.mycelium.actors.release;
 
-import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.event.Openness;
-import io.mycelium.actors.version.MaintenanceWindow;
-import io.mycelium.actors.version.Rollout;
-import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.VersionObservation;
-import io.mycelium.actors.version.Waves;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Openness;
+import io.mycelium.runtime.version.MaintenanceWindow;
+import io.mycelium.runtime.version.Rollout;
+import io.mycelium.runtime.version.RolloutPlan;
+import io.mycelium.runtime.version.UpdatePolicy;
+import io.mycelium.runtime.version.Waves;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.mycelium.actors.release;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.event.EventType;
 import java.util.Arrays;
 
 /** The events of {@link ReleaseLogActor}. */

@@ -1,10 +1,10 @@
 package io.mycelium.actors.release;
 
-import io.mycelium.actors.event.Folding;
 import io.mycelium.distribution.release.AppendResult;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.release.StatementKeeper;
+import io.mycelium.runtime.event.Folding;
 import java.util.function.Function;
 
 /**

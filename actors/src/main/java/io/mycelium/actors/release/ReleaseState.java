@@ -1,14 +1,14 @@
 package io.mycelium.actors.release;
 
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.version.ReplayGuard;
-import io.mycelium.actors.version.Rollout;
-import io.mycelium.actors.version.SeenEvidence;
-import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
+import io.mycelium.runtime.version.Rollout;
+import io.mycelium.runtime.version.SeenEvidence;
+import io.mycelium.runtime.version.UpdateRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package io.mycelium.actors.release;
 
-import io.mycelium.actors.version.ComponentVersionRegistry;
-import io.mycelium.actors.version.PublishedVersion;
-import io.mycelium.actors.version.Rollout;
-import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.actors.version.VersionObservation;
-import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
+import io.mycelium.runtime.version.PublishedVersion;
+import io.mycelium.runtime.version.Rollout;
+import io.mycelium.runtime.version.RolloutPlan;
+import io.mycelium.runtime.version.UpdateRules;
+import io.mycelium.runtime.version.Waves;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Openness;
 
 /** The events of {@link ResidentActor}. */
 public sealed interface ResidentEvent {

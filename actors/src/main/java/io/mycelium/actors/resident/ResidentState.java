@@ -1,11 +1,11 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.mycelium.actors.schedule;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Openness;
 import java.time.Instant;
 
 /** The events of {@link ScheduleActor}. Due times up to {@code through} are dealt with. */

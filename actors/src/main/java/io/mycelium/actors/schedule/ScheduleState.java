@@ -1,9 +1,9 @@
 package io.mycelium.actors.schedule;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.mycelium.actors.service;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Openness;
 import java.util.List;
 
 /** The events of {@link ServiceActor}. */

@@ -1,10 +1,10 @@
 package io.mycelium.actors.service;
 
-import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.service.Replica.Stage;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.mycelium.actors.step;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.mycelium.actors.step;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.api.Steps;
+import io.mycelium.runtime.event.EventType;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

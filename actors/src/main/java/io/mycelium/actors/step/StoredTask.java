@@ -1,7 +1,6 @@
 package io.mycelium.actors.step;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCauses;
@@ -11,6 +10,7 @@ import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.exec.KilledMarker;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.event.StoredWait;
 import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.instance.AttemptOffer;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.event.StoredWait;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

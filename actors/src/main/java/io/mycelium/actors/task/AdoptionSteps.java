@@ -1,12 +1,12 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.AttemptOffer;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
-import io.mycelium.actors.instance.LeaseVerdict;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
+import io.mycelium.runtime.lifecycle.LeaseVerdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

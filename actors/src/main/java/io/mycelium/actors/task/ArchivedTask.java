@@ -2,13 +2,13 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.event.EventType;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
@@ -8,6 +7,7 @@ import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.runtime.health.Health;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

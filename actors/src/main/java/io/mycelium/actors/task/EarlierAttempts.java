@@ -1,9 +1,9 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

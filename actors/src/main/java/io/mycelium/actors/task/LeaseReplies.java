@@ -2,12 +2,12 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.placement.BaselineRules;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

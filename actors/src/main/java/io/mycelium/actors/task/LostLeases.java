@@ -1,7 +1,7 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

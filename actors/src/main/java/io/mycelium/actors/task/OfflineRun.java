@@ -1,9 +1,9 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.FailureText;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.lifecycle.FailureText;
 import java.util.Objects;
 
 /**

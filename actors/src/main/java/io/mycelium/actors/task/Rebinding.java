@@ -1,11 +1,11 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.placement.Loads;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.keyvalue.StateFolderMark;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 

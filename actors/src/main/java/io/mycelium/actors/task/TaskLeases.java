@@ -2,7 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.Lease;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 
 /** Finds leases in the events of tasks, which name also those that an instance has not recorded. */

@@ -1,10 +1,8 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
@@ -15,6 +13,8 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.Lane;
+import io.mycelium.runtime.event.Folding;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.mycelium.actors.token;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
+import io.mycelium.runtime.event.EventType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

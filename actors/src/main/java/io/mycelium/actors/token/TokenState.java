@@ -1,7 +1,7 @@
 package io.mycelium.actors.token;
 
-import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.event.Folding;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;

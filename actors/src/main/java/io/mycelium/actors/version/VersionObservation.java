@@ -3,6 +3,7 @@ package io.mycelium.actors.version;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.Evidence;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 

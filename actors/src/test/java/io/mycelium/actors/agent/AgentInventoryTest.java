@@ -4,12 +4,12 @@ import static io.mycelium.actors.agent.FakeBundles.ONE;
 import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.runtime.fetch.BundleException;
+import io.mycelium.runtime.lifecycle.CachedVersion;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

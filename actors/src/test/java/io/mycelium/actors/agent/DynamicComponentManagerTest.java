@@ -3,15 +3,15 @@ package io.mycelium.actors.agent;
 import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.runtime.fetch.BundleException;
+import io.mycelium.runtime.lifecycle.LoadStage;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
 import java.util.List;

@@ -5,10 +5,10 @@ import static io.mycelium.actors.agent.FakeBundles.RETENTION;
 import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.runtime.fetch.BundleException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -6,12 +6,12 @@ import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.HeldSlot;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.mycelium.actors.event;
 
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.event.Folding;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;

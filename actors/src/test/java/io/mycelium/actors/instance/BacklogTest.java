@@ -6,6 +6,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.lifecycle.Lease;
 import org.junit.jupiter.api.Test;
 
 final class BacklogTest {

@@ -18,8 +18,14 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
-import io.mycelium.distribution.source.SourceKind;
-import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.runtime.lifecycle.Bundle;
+import io.mycelium.runtime.lifecycle.CachedVersion;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.InstanceId;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
+import io.mycelium.runtime.lifecycle.LoadStage;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -113,19 +119,7 @@ class ComponentActorTest {
   }
 
   private void cached(long generation) {
-    tell(
-        new AgentReport.Cached(
-            generation,
-            new BundleEvidence(
-                ROOT,
-                ROOT,
-                new KeyId("e".repeat(64)),
-                "allowed",
-                List.of(new SourceBytes("peer", SourceKind.PEER, 10)),
-                10,
-                5,
-                4,
-                0)));
+    tell(new AgentReport.Cached(generation, FakeReleases.evidenceOf(ROOT)));
   }
 
   private void load(long generation) {

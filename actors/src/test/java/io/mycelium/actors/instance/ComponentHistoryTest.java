@@ -2,6 +2,8 @@ package io.mycelium.actors.instance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentState;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,6 +3,7 @@ package io.mycelium.actors.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;

@@ -4,6 +4,12 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.source.SourceKind;
+import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.runtime.lifecycle.BundleEvidence;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
+import io.mycelium.runtime.lifecycle.Releases;
+import io.mycelium.runtime.lifecycle.SourceBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -116,5 +122,18 @@ final class FakeReleases implements Releases {
   @Override
   public boolean awaits(ComponentId component, Runnable known) {
     return lacksRules;
+  }
+
+  static BundleEvidence evidenceOf(Digest root) {
+    return new BundleEvidence(
+        root,
+        root,
+        new KeyId("e".repeat(64)),
+        "allowed",
+        List.of(new SourceBytes("peer", SourceKind.PEER, 10)),
+        10,
+        5,
+        4,
+        0);
   }
 }

@@ -3,6 +3,7 @@ package io.mycelium.actors.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;

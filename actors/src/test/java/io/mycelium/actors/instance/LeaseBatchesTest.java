@@ -6,6 +6,8 @@ import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HeldWrites;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseVerdict;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;

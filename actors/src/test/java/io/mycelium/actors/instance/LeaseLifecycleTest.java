@@ -8,8 +8,14 @@ import static io.mycelium.actors.instance.LeaseModel.holder;
 import static io.mycelium.actors.instance.LeaseModel.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.ComponentEvent.StaleRefused;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentEvent.StaleRefused;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseDecisions;
+import io.mycelium.runtime.lifecycle.LeaseVerdict;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,6 +5,16 @@ import static io.mycelium.actors.instance.FakeReleases.rootOf;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Deferring;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseDecisions;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
+import io.mycelium.runtime.lifecycle.LeaseRequest;
+import io.mycelium.runtime.lifecycle.LeaseVerdict;
+import io.mycelium.runtime.lifecycle.PendingEvents;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.time.Duration;
 import java.util.List;
 

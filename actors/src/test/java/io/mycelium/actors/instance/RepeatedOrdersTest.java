@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;

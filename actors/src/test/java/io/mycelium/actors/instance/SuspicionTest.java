@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.runtime.lifecycle.LoadStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,15 +3,15 @@ package io.mycelium.actors.registry;
 import static io.mycelium.actors.registry.Published.HELLO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.placement.FleetView;
-import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.runtime.lifecycle.Releases;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,12 +4,12 @@ import static io.mycelium.actors.registry.Published.HELLO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.release.Release;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,7 +3,6 @@ package io.mycelium.actors.registry;
 import static io.mycelium.actors.registry.Published.HELLO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.spore.Cards;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.api.NodeId;
@@ -11,6 +10,7 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.TreeHead;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

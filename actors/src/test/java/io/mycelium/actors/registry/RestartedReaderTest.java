@@ -3,13 +3,13 @@ package io.mycelium.actors.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SummaryReader;
 import io.mycelium.distribution.store.StatementStore;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

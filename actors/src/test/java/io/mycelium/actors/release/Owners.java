@@ -1,9 +1,9 @@
 package io.mycelium.actors.release;
 
 import io.mycelium.actors.event.RecordingEntities;
-import io.mycelium.actors.version.SeenEvidence;
-import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.version.SeenEvidence;
+import io.mycelium.runtime.version.UpdateRules;
 import java.util.List;
 
 /** The owners of components, as far as a test lets them answer. */

@@ -3,9 +3,9 @@ package io.mycelium.actors.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.RecordingEntities;
-import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.UpdateRules;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -2,18 +2,18 @@ package io.mycelium.actors.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.version.Evidence;
 import io.mycelium.actors.version.FakeVersions;
-import io.mycelium.actors.version.MaintenanceWindow;
-import io.mycelium.actors.version.Rollout;
-import io.mycelium.actors.version.Rollout.Stage;
-import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.VersionObservation;
-import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.Evidence;
+import io.mycelium.runtime.version.MaintenanceWindow;
+import io.mycelium.runtime.version.Rollout;
+import io.mycelium.runtime.version.Rollout.Stage;
+import io.mycelium.runtime.version.RolloutPlan;
+import io.mycelium.runtime.version.UpdatePolicy;
+import io.mycelium.runtime.version.Waves;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.registry.Published;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -17,6 +16,7 @@ import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,12 +6,12 @@ import static io.mycelium.actors.task.Tasks.TASK;
 import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetView.Besides;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import static io.mycelium.actors.task.Tasks.CAUSE;
 import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.TASK;
+import static io.mycelium.actors.task.Tasks.asked;
 import static io.mycelium.actors.task.Tasks.fleet;
 import static io.mycelium.actors.task.Tasks.fleetOf;
 import static io.mycelium.actors.task.Tasks.lease;
@@ -16,10 +17,7 @@ import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.ComponentCommand;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
-import io.mycelium.actors.instance.LeaseRequest;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
@@ -27,6 +25,7 @@ import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -96,10 +95,6 @@ class TaskActorTest {
 
   private ComponentCommand.Acquire acquired() {
     return instances.messages(ComponentCommand.Acquire.class).getLast();
-  }
-
-  private static LeaseRequest.Asked asked(long attempt) {
-    return new LeaseRequest.Asked(SEARCH, new LeaseHolder(TASK, attempt));
   }
 
   private Lease placedLease(long attempt) {

@@ -11,12 +11,12 @@ import static io.mycelium.actors.task.Tasks.work;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskDecisions.Submission;
 import io.mycelium.actors.task.body.BodyDigest;
 import io.mycelium.actors.task.body.Work;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,6 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.placement.FleetView;
@@ -23,6 +22,9 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.AttemptUsage;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
+import io.mycelium.runtime.lifecycle.LeaseRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -237,5 +239,9 @@ public final class Tasks {
                     items.apply("lost-after").map(Duration::parse).findFirst().orElse(null),
                     null,
                     null)));
+  }
+
+  static LeaseRequest.Asked asked(long attempt) {
+    return new LeaseRequest.Asked(SEARCH, new LeaseHolder(TASK, attempt));
   }
 }

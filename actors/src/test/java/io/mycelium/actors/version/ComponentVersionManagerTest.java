@@ -2,12 +2,21 @@ package io.mycelium.actors.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.version.ComponentUpdate.UpdateType;
-import io.mycelium.actors.version.ComponentVersionManager.InUse;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.CompatibilityMatrix;
+import io.mycelium.runtime.version.ComponentUpdate;
+import io.mycelium.runtime.version.ComponentUpdate.UpdateType;
+import io.mycelium.runtime.version.ComponentVersionManager;
+import io.mycelium.runtime.version.ComponentVersionManager.InUse;
+import io.mycelium.runtime.version.Evidence;
+import io.mycelium.runtime.version.MaintenanceWindow;
+import io.mycelium.runtime.version.Rollout;
+import io.mycelium.runtime.version.RolloutPlan;
+import io.mycelium.runtime.version.UpdatePolicy;
+import io.mycelium.runtime.version.UpdateRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.registry.Published;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.Dependents;
 import org.junit.jupiter.api.Test;
 
 class DependentsTest {

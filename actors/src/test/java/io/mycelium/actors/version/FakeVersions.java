@@ -5,6 +5,8 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Service;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
+import io.mycelium.runtime.version.PublishedVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

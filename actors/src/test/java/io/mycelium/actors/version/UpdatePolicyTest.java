@@ -3,6 +3,7 @@ package io.mycelium.actors.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.UpdatePolicy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

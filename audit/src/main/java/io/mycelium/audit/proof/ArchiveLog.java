@@ -2,9 +2,9 @@ package io.mycelium.audit.proof;
 
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.EventFormatException;
-import io.mycelium.actors.event.EventType;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.runtime.event.EventType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.mycelium.audit.proof;
 
-import io.mycelium.actors.event.EventType;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.MerkleRange;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.cbor.CborWriter;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.reputation.NodeSignature;
+import io.mycelium.runtime.event.EventType;
 import java.io.ByteArrayOutputStream;
 import java.security.cert.CertificateException;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.mycelium.audit.proof;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.runtime.event.Openness;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

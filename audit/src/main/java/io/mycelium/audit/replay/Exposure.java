@@ -1,9 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.instance.ComponentEvent;
-import io.mycelium.actors.instance.ComponentState;
-import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -15,6 +11,10 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.InstanceId;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,6 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.task.TaskEvent;
@@ -10,6 +9,7 @@ import io.mycelium.actors.task.TaskState;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.instance.Bundle;
-import io.mycelium.actors.instance.ComponentEvent;
-import io.mycelium.actors.instance.ComponentState;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.Slot;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.runtime.lifecycle.Bundle;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

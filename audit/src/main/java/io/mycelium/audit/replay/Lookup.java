@@ -1,7 +1,6 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.api.ComponentId;
@@ -11,6 +10,7 @@ import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.runtime.lifecycle.InstanceId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
-import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -18,6 +17,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.InstanceFacts;
 import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.runtime.lifecycle.InstanceId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.EntityType;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.runtime.event.Folding;
 import java.time.Instant;
 import java.util.Map;
 

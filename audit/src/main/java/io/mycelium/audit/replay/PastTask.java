@@ -1,6 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
@@ -13,6 +12,7 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;

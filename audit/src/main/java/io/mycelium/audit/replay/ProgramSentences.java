@@ -1,10 +1,10 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

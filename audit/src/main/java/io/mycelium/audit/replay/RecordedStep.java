@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.step.StoredTask;
@@ -16,6 +15,7 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;

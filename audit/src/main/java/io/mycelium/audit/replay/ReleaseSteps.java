@@ -1,6 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.release.ReleaseEvent;
 import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.api.ComponentId;
@@ -12,6 +11,7 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
+import io.mycelium.runtime.lifecycle.InstanceId;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

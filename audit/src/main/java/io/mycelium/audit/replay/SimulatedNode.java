@@ -1,10 +1,10 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.agent.memory.MemorySettings;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.Tally.Measure;
+import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.memory.ComponentMemoryManager;
 import io.mycelium.runtime.memory.LRUTracker;
 import io.mycelium.runtime.memory.MemoryUsage;

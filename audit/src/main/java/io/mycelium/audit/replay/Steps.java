@@ -1,9 +1,9 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.EntityType;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.runtime.event.Folding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

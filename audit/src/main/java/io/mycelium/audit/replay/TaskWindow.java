@@ -1,9 +1,9 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
+import io.mycelium.runtime.event.Openness;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;

@@ -2,7 +2,6 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.step.StoredTask;
@@ -12,6 +11,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

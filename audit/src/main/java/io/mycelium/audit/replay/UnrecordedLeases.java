@@ -1,13 +1,13 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.Attempts;
-import io.mycelium.actors.instance.ComponentEvent;
-import io.mycelium.actors.instance.ComponentState;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.task.TaskLeases;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.runtime.lifecycle.Attempts;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

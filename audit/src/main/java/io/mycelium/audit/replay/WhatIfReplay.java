@@ -1,10 +1,6 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.ComponentEvent;
-import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -15,6 +11,10 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.AuditApi.WhatIf;
 import io.mycelium.fleet.routes.AuditApi.WhatIfInstanceFacts;
 import io.mycelium.fleet.routes.AuditApi.WhatIfTotalFacts;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.InstanceId;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LoadStage;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -3,10 +3,10 @@ package io.mycelium.audit.retention;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.audit.Replay;
+import io.mycelium.runtime.event.Folding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** A type of entity whose sealed events are replaced by a base. */

@@ -1,7 +1,6 @@
 package io.mycelium.audit.sealing;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
@@ -12,6 +11,7 @@ import io.mycelium.audit.proof.AwaitedTasks;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.runtime.lifecycle.ComponentState;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;

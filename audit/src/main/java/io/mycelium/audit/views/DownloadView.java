@@ -1,9 +1,9 @@
 package io.mycelium.audit.views;
 
-import io.mycelium.actors.instance.Download;
-import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.fleet.routes.InstanceFacts;
+import io.mycelium.runtime.lifecycle.Download;
+import io.mycelium.runtime.lifecycle.SourceBytes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.mycelium.audit.views;
 
-import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.ComponentDescription;
-import io.mycelium.actors.instance.ComponentState;
-import io.mycelium.actors.instance.Deferral;
-import io.mycelium.actors.instance.FailureHistory;
-import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.instance.Slot;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.InstanceFacts;
+import io.mycelium.runtime.lifecycle.Bundle;
+import io.mycelium.runtime.lifecycle.ComponentState;
+import io.mycelium.runtime.lifecycle.Deferral;
+import io.mycelium.runtime.lifecycle.FailureHistory;
+import io.mycelium.runtime.lifecycle.InstanceId;
+import io.mycelium.runtime.lifecycle.Slot;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.TreeMap;

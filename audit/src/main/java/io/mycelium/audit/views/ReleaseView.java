@@ -1,11 +1,5 @@
 package io.mycelium.audit.views;
 
-import io.mycelium.actors.version.CompatibilityMatrix;
-import io.mycelium.actors.version.ComponentVersionRegistry;
-import io.mycelium.actors.version.DependencyResolver;
-import io.mycelium.actors.version.PublishedVersion;
-import io.mycelium.actors.version.Resolution;
-import io.mycelium.actors.version.VersionBound;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
@@ -15,6 +9,12 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.ComponentFacts;
 import io.mycelium.fleet.routes.ReleaseFacts;
+import io.mycelium.runtime.version.CompatibilityMatrix;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
+import io.mycelium.runtime.version.DependencyResolver;
+import io.mycelium.runtime.version.PublishedVersion;
+import io.mycelium.runtime.version.Resolution;
+import io.mycelium.runtime.version.VersionBound;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -3,7 +3,6 @@ package io.mycelium.audit.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskEvent;
@@ -19,6 +18,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;

@@ -5,7 +5,6 @@ import static io.mycelium.audit.replay.WrittenLog.second;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.fleet.FleetEvent;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
@@ -13,6 +12,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.audit.views.TaskView;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.instance.ComponentEvent;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
@@ -15,6 +13,8 @@ import io.mycelium.audit.saved.Borrowing;
 import io.mycelium.audit.saved.Lender;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

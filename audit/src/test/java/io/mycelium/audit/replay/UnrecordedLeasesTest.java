@@ -3,13 +3,13 @@ package io.mycelium.audit.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.ComponentEvent;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.proof.ArchiveLog;
 import io.mycelium.audit.proof.SealLog;
+import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

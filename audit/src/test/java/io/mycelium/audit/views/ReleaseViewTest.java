@@ -2,11 +2,11 @@ package io.mycelium.audit.views;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.version.PublishedVersion;
-import io.mycelium.actors.version.Resolution;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.version.PublishedVersion;
+import io.mycelium.runtime.version.Resolution;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

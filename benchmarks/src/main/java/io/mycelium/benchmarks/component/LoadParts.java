@@ -1,6 +1,5 @@
 package io.mycelium.benchmarks.component;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.RuntimeSlots;
 import io.mycelium.actors.agent.slot.Slots;
@@ -27,6 +26,7 @@ import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.source.DirectorySource;
 import io.mycelium.distribution.swarm.TransferLimits;
 import io.mycelium.runtime.NodeFacilities;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,18 +1,18 @@
 package io.mycelium.benchmarks.node;
 
-import io.mycelium.actors.agent.fetch.BundleUses;
-import io.mycelium.actors.agent.fetch.Bundles;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AttemptOffer;
-import io.mycelium.actors.instance.BundleEvidence;
-import io.mycelium.actors.instance.CachedVersion;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.node.attempt.KeptAttempts;
+import io.mycelium.runtime.fetch.BundleUses;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.BundleEvidence;
+import io.mycelium.runtime.lifecycle.CachedVersion;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.mycelium.benchmarks.scale;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.benchmarks.measure.Row;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -8,6 +7,7 @@ import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
+import io.mycelium.runtime.event.Openness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.mycelium.machine.lease;
 
 import io.mycelium.actors.agent.runner.ContinuingAttempts;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.NodeId;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.NodeLease;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

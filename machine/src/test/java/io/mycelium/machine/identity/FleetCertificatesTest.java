@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.release.EvidenceCheck;
 import io.mycelium.actors.spore.CardSigner;
-import io.mycelium.actors.version.Evidence;
 import io.mycelium.actors.version.FleetKeys;
 import io.mycelium.actors.version.SightingCodec;
 import io.mycelium.actors.version.VersionObservation;
@@ -14,6 +13,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.NodeCertificates;
+import io.mycelium.runtime.version.Evidence;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;

@@ -2,7 +2,6 @@ package io.mycelium.node.agent;
 
 import io.mycelium.actors.agent.slot.StartedComponents;
 import io.mycelium.actors.instance.AttemptOffer;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Deadline;
@@ -13,6 +12,7 @@ import io.mycelium.machine.warden.TaskNames;
 import io.mycelium.node.attempt.KeptAttempts;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.supervisor.AttemptRecord;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.time.Duration;

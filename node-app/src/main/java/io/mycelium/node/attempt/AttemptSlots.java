@@ -1,14 +1,14 @@
 package io.mycelium.node.attempt;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.Slots;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.routes.Call;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
 import java.util.List;

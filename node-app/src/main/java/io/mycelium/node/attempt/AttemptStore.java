@@ -2,7 +2,6 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.instance.FileWaits;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.FileLists;
@@ -19,6 +18,7 @@ import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.exec.KilledMarker;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.exec.TerminalLine;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.mask.MaskFile;
 import io.mycelium.runtime.mask.SecretMask;
 import io.mycelium.runtime.supervisor.LogSpool;

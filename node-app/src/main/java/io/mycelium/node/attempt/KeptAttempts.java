@@ -2,11 +2,11 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.instance.AttemptOffer;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.node.log.LogFolder;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.supervisor.AttemptRecord;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.mycelium.node.attempt;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -9,6 +8,7 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BiPredicate;

@@ -1,8 +1,5 @@
 package io.mycelium.node.bundle;
 
-import io.mycelium.actors.agent.fetch.PeerFirstBundles;
-import io.mycelium.actors.agent.fetch.Peers;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.agent.peer.PeerReputation;
 import io.mycelium.actors.agent.peer.PeerSearch;
@@ -33,6 +30,9 @@ import io.mycelium.node.api.bundle.CacheOrders;
 import io.mycelium.node.metrics.Latencies;
 import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.fetch.PeerFirstBundles;
+import io.mycelium.runtime.fetch.Peers;
+import io.mycelium.runtime.fetch.Wanted;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

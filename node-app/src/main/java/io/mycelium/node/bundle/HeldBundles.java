@@ -1,12 +1,6 @@
 package io.mycelium.node.bundle;
 
-import io.mycelium.actors.agent.fetch.BundleUses;
-import io.mycelium.actors.agent.fetch.Bundles;
-import io.mycelium.actors.agent.fetch.PeerFirstBundles;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
-import io.mycelium.actors.instance.BundleEvidence;
-import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.spore.HoldingsFilter;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
@@ -14,6 +8,12 @@ import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.Holding;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.node.metrics.Latencies;
+import io.mycelium.runtime.fetch.BundleUses;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.fetch.PeerFirstBundles;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.BundleEvidence;
+import io.mycelium.runtime.lifecycle.CachedVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

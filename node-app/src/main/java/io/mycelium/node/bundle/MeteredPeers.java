@@ -1,10 +1,10 @@
 package io.mycelium.node.bundle;
 
-import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.DownloadReport;
 import io.mycelium.distribution.download.PeerFinder;
 import io.mycelium.distribution.peer.RateClass;
+import io.mycelium.runtime.fetch.Peers;
 
 /** Peers within the budgets of the links to their zones. */
 record MeteredPeers(Peers peers, ZoneBudgets budgets) implements Peers {

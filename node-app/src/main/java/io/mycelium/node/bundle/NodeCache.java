@@ -1,6 +1,5 @@
 package io.mycelium.node.bundle;
 
-import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheLimits;
 import io.mycelium.distribution.cache.CachePorts;
@@ -12,6 +11,7 @@ import io.mycelium.distribution.cache.DiskUsageTracker;
 import io.mycelium.distribution.cache.Eviction;
 import io.mycelium.distribution.cache.RetentionPorts;
 import io.mycelium.machine.settings.CacheSettings;
+import io.mycelium.runtime.fetch.BundleUses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

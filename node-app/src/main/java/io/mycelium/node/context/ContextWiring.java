@@ -1,7 +1,6 @@
 package io.mycelium.node.context;
 
 import io.mycelium.actors.spore.CardFacts;
-import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -19,6 +18,7 @@ import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.runtime.services.PortCalls;
 import io.mycelium.runtime.stream.StreamExchange;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.mycelium.node.erasure;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -12,6 +11,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.node.attempt.AttemptStore;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

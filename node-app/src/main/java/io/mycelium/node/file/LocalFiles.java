@@ -1,6 +1,5 @@
 package io.mycelium.node.file;
 
-import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.file.FileFetcher;
 import io.mycelium.actors.agent.file.FileNodes;
@@ -17,6 +16,7 @@ import io.mycelium.machine.settings.FileSettings;
 import io.mycelium.node.attempt.AttemptStore;
 import io.mycelium.node.attempt.InputCopies;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.fetch.Peers;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.mycelium.node.gateway;
 
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentPort;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.release.ObservationSigner;
@@ -12,6 +11,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.node.link.CallbackRef;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.LinkCodec;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 

@@ -1,8 +1,8 @@
 package io.mycelium.node.log;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

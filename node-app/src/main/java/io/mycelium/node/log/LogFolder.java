@@ -1,11 +1,11 @@
 package io.mycelium.node.log;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.SettledClock;
 import io.mycelium.machine.settings.LogSettings;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;

@@ -1,8 +1,8 @@
 package io.mycelium.node.log;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Instant;
 import java.util.Set;
 

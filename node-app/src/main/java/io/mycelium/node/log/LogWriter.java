@@ -1,8 +1,8 @@
 package io.mycelium.node.log;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.runtime.exec.TerminalLine;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.mycelium.node.log;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -12,6 +11,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

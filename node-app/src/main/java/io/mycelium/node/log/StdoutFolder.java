@@ -1,7 +1,7 @@
 package io.mycelium.node.log;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.mycelium.node.metrics;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.runtime.fetch.Wanted;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

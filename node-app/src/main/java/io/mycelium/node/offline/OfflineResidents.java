@@ -1,8 +1,6 @@
 package io.mycelium.node.offline;
 
 import io.mycelium.actors.instance.AgentCommand;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.registry.ComponentRegistry;
@@ -11,6 +9,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.node.link.CallbackRef;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,11 +1,11 @@
 package io.mycelium.node.offline;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.List;
 
 /**

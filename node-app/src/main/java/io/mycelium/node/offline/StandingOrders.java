@@ -2,13 +2,13 @@ package io.mycelium.node.offline;
 
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AgentCommand;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.link.Frame;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package io.mycelium.node.problem;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.task.TaskActivity;
 import io.mycelium.actors.task.TaskActivity.Kind;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.runtime.lifecycle.ComponentState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

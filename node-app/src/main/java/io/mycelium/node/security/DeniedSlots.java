@@ -1,11 +1,11 @@
 package io.mycelium.node.security;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.memory.MemoryReading.SlotMemory;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.task.PolicyFacts;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.mycelium.node.security;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.Scheduling;
@@ -16,6 +15,7 @@ import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.api.task.PolicyFacts;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

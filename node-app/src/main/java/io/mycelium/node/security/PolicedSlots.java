@@ -1,12 +1,12 @@
 package io.mycelium.node.security;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.task.PolicyFacts;
+import io.mycelium.runtime.fetch.Wanted;
 import java.util.Optional;
 
 /** Asks the security policy, if one is set, before any code of a component runs. */

@@ -1,7 +1,6 @@
 package io.mycelium.node.wiring;
 
 import com.typesafe.config.Config;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
@@ -29,6 +28,7 @@ import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.setting.LiveSettings;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
+import io.mycelium.runtime.fetch.Wanted;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

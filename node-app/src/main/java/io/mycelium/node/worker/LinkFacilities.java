@@ -1,7 +1,6 @@
 package io.mycelium.node.worker;
 
 import io.mycelium.actors.instance.AttemptOffer;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NotAvailableException.Facility;
@@ -13,6 +12,7 @@ import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.link.Recipient;
 import io.mycelium.node.offline.StandingOrders;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.port.SlotPorts;
 import io.mycelium.runtime.services.PortCalls;
 import java.io.UncheckedIOException;

@@ -3,7 +3,6 @@ package io.mycelium.node.attempt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.api.TaskId;
@@ -13,6 +12,7 @@ import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.HiddenInput;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

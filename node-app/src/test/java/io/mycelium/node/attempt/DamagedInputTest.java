@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
@@ -17,6 +16,7 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AdoptionTerms;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -14,6 +13,7 @@ import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.confinement.Uptime;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.supervisor.AttemptRecord;
 import io.mycelium.runtime.supervisor.ProcessId;
 import io.mycelium.runtime.supervisor.SupervisedFolder;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
@@ -20,6 +19,7 @@ import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -2,7 +2,6 @@ package io.mycelium.node.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
@@ -11,6 +10,7 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.log.LogFolder;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.TaskId;
 import io.mycelium.machine.settings.LogSettings;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

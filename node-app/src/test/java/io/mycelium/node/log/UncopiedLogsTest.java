@@ -3,11 +3,11 @@ package io.mycelium.node.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.TaskId;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.UncopiedLogs;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -3,7 +3,6 @@ package io.mycelium.node.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.AgentCommand;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.ComponentId;
@@ -14,6 +13,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.Lane;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.node.link.CallbackRef;
+import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.memory.SlotKey;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.mycelium.persistence.cassandra;
 import static io.mycelium.distribution.Deadline.pause;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.feed.FeedReserver.Claim;
 import io.mycelium.persistence.Deadline;
 import io.mycelium.persistence.Done;
@@ -15,6 +14,7 @@ import io.mycelium.persistence.SecondWriterException;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.cassandra.EventTable.Outcome;
 import io.mycelium.persistence.cassandra.FeedPage.Reservation;
+import io.mycelium.runtime.event.Openness;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;

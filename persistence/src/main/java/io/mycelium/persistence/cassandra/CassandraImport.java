@@ -1,13 +1,13 @@
 package io.mycelium.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalCopies;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.cassandra.FeedPage.Reservation;
+import io.mycelium.runtime.event.Openness;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.mycelium.persistence.cassandra;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
@@ -14,6 +13,7 @@ import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
+import io.mycelium.runtime.event.Openness;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.mycelium.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.cassandra.Cql.Query;
+import io.mycelium.runtime.event.Openness;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

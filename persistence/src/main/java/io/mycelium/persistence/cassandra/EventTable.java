@@ -1,12 +1,12 @@
 package io.mycelium.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.cassandra.Cql.Query;
 import io.mycelium.persistence.cassandra.FeedPage.Reservation;
+import io.mycelium.runtime.event.Openness;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

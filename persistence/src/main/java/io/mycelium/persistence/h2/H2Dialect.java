@@ -1,11 +1,11 @@
 package io.mycelium.persistence.h2;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.sql.JournalSession;
 import io.mycelium.persistence.sql.JournalSessions;
 import io.mycelium.persistence.sql.SqlDialect;
+import io.mycelium.runtime.event.Openness;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

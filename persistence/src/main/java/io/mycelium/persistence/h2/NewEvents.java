@@ -2,9 +2,9 @@ package io.mycelium.persistence.h2;
 
 import io.mycelium.actors.event.AuditSerializer;
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.runtime.event.Openness;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -2,13 +2,13 @@ package io.mycelium.persistence.plugin;
 
 import io.mycelium.actors.event.AuditSerializer;
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
+import io.mycelium.runtime.event.Openness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

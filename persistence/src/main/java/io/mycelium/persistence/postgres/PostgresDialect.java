@@ -1,12 +1,12 @@
 package io.mycelium.persistence.postgres;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.RollbackGuard;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.sql.JournalSession;
 import io.mycelium.persistence.sql.SqlDialect;
+import io.mycelium.runtime.event.Openness;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;

@@ -1,6 +1,5 @@
 package io.mycelium.persistence.postgres;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalCopies;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
@@ -12,6 +11,7 @@ import io.mycelium.persistence.sql.JournalSession;
 import io.mycelium.persistence.sql.JournalSessions;
 import io.mycelium.persistence.sql.SqlReader;
 import io.mycelium.persistence.sql.SqlStore;
+import io.mycelium.runtime.event.Openness;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HexFormat;

@@ -1,6 +1,5 @@
 package io.mycelium.persistence.sql;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Deadline;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalSettings;
@@ -8,6 +7,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.SecondWriterException;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.runtime.event.Openness;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.mycelium.persistence.sql;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
+import io.mycelium.runtime.event.Openness;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;

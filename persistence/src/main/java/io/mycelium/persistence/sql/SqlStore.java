@@ -1,6 +1,5 @@
 package io.mycelium.persistence.sql;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
@@ -11,6 +10,7 @@ import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.Stub;
+import io.mycelium.runtime.event.Openness;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

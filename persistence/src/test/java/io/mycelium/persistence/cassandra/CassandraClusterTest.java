@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.distribution.SparePorts;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
@@ -14,6 +13,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoreContract;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.plugin.JournalStores;
+import io.mycelium.runtime.event.Openness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

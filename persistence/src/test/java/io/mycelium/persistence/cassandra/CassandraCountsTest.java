@@ -3,11 +3,11 @@ package io.mycelium.persistence.cassandra;
 import static io.mycelium.persistence.StoreContract.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.plugin.JournalStores;
+import io.mycelium.runtime.event.Openness;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.mycelium.persistence.cassandra;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.feed.FeedReserver.Claim;
 import io.mycelium.persistence.FeedReservations;
 import io.mycelium.persistence.JournalSettings;
@@ -15,6 +14,7 @@ import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.cassandra.FeedPage.Reservation;
 import io.mycelium.persistence.plugin.JournalStores;
+import io.mycelium.runtime.event.Openness;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

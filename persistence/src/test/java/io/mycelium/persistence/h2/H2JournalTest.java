@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
@@ -14,6 +13,7 @@ import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.SecondWriterException;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.h2.server.JournalServer;
+import io.mycelium.runtime.event.Openness;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.event.EventType;
+import io.mycelium.runtime.event.EventType;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;

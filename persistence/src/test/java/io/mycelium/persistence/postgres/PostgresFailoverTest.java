@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalSpace;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.RollbackGuard;
 import io.mycelium.persistence.StoreContract;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.runtime.event.Openness;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.distribution.SparePorts;
 import io.mycelium.persistence.JournalLogin;
 import io.mycelium.persistence.JournalSpace;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoreContract;
+import io.mycelium.runtime.event.Openness;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.mycelium.persistence.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.StoreContract;
 import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.plugin.JournalStores;
+import io.mycelium.runtime.event.Openness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

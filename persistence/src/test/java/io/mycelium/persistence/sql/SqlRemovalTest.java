@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.persistence.JournalStore;
@@ -12,6 +11,7 @@ import io.mycelium.persistence.StoreContract;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
+import io.mycelium.runtime.event.Openness;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

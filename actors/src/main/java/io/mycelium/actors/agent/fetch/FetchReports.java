@@ -1,9 +1,11 @@
 package io.mycelium.actors.agent.fetch;
 
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.BundleEvidence;
-import io.mycelium.actors.instance.Download;
-import io.mycelium.actors.instance.LoadStage;
+import io.mycelium.runtime.fetch.BundleException;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.lifecycle.BundleEvidence;
+import io.mycelium.runtime.lifecycle.Download;
+import io.mycelium.runtime.lifecycle.LoadStage;
 import java.util.Optional;
 import java.util.function.Consumer;
 

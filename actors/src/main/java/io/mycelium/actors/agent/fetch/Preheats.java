@@ -2,9 +2,12 @@ package io.mycelium.actors.agent.fetch;
 
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.BundleEvidence;
-import io.mycelium.actors.instance.CachedVersion;
-import io.mycelium.actors.instance.Download;
+import io.mycelium.runtime.fetch.BundleException;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.BundleEvidence;
+import io.mycelium.runtime.lifecycle.CachedVersion;
+import io.mycelium.runtime.lifecycle.Download;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

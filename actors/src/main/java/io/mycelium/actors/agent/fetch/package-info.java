@@ -1,6 +1,6 @@
 /**
- * Brings a bundle to the local disk: from the cache, else from peers, else from trusted sources.
- * Work on one bundle runs in the order of its commands, off the actor threads.
+ * The node agent's fetches of bundles. Work on one bundle runs in the order of its commands, off
+ * the actor threads.
  */
 @NullMarked
 package io.mycelium.actors.agent.fetch;

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.file;
 
-import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.bundle.ContentLayout;
@@ -20,6 +19,7 @@ import io.mycelium.distribution.peer.RateClass;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.swarm.TransferLimits;
+import io.mycelium.runtime.fetch.Peers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package io.mycelium.actors.agent.memory;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.HeldSlot;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.peer;
 
-import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.PreheatReply;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.spore.NodeCard;
@@ -9,6 +8,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.peer.BundleAccess;
+import io.mycelium.runtime.lifecycle.Bundle;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.peer;
 
-import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.DownloadReport;
@@ -11,6 +10,7 @@ import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.swarm.SourceTurns;
+import io.mycelium.runtime.fetch.Peers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

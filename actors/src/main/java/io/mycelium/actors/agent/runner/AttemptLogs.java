@@ -1,6 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.mycelium.actors.agent.runner;
 
 import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.health.Health;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.Lease;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,10 +1,10 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.runtime.health.Health;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.mycelium.actors.agent.runner;
 
 import io.mycelium.actors.agent.runner.AttemptRelay.Say;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FairLine;
 import io.mycelium.runtime.health.Health;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.TaskRunner;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.release.ObservationSigner;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.TaskRunner;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.runtime.fetch.Wanted;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.MissingModules;
@@ -36,6 +35,7 @@ import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.exec.ProgramTier;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.health.CheckedAttempt;
 import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.mask.ReadSecrets;

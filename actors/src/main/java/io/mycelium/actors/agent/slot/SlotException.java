@@ -1,7 +1,7 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.actors.instance.LoadStage;
 import io.mycelium.runtime.LoadException;
+import io.mycelium.runtime.lifecycle.LoadStage;
 import java.io.Serial;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.fetch.BundleUses;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
 import java.util.List;

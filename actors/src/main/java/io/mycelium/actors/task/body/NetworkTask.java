@@ -1,9 +1,9 @@
 package io.mycelium.actors.task.body;
 
-import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.event.EventType;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.fetch.BundleException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

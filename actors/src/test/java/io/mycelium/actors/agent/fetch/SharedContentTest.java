@@ -2,7 +2,6 @@ package io.mycelium.actors.agent.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.CachedVersion;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.Published;
 import io.mycelium.api.ComponentId;
@@ -20,6 +19,11 @@ import io.mycelium.distribution.download.PeerFinder;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.DirectorySource;
 import io.mycelium.distribution.swarm.TransferLimits;
+import io.mycelium.runtime.fetch.BundleUses;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.fetch.PeerFirstBundles;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.CachedVersion;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

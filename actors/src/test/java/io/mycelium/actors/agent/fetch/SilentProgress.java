@@ -1,6 +1,7 @@
 package io.mycelium.actors.agent.fetch;
 
-import io.mycelium.actors.instance.Download;
+import io.mycelium.runtime.fetch.Bundles;
+import io.mycelium.runtime.lifecycle.Download;
 
 /** For those who only want the bundle. */
 final class SilentProgress implements Bundles.Progress {

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.file;
 
-import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.file.FileEndpoint.Command;
 import io.mycelium.actors.agent.file.FileEndpoint.Reply;
 import io.mycelium.api.NodeId;
@@ -26,6 +25,7 @@ import io.mycelium.distribution.source.MeteredPeer;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
+import io.mycelium.runtime.fetch.Peers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,6 @@ package io.mycelium.actors.agent.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.FakeSlots;
-import io.mycelium.actors.agent.fetch.BundleUses;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.HeldSlot;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.agent.slot.Slots;
@@ -12,6 +10,8 @@ import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.fetch.BundleUses;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.memory.MemoryLimits;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;

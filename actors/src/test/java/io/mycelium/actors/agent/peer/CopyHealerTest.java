@@ -2,7 +2,6 @@ package io.mycelium.actors.agent.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.PreheatReply;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.spore.CardCodec;
@@ -14,6 +13,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.lifecycle.Bundle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.mycelium.actors.agent.slot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
@@ -31,6 +30,7 @@ import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.leak.LeakPaths;
 import io.mycelium.runtime.port.SecretPort;

@@ -2,18 +2,18 @@ package io.mycelium.actors.agent.slot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.fetch.BundleUses;
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.TaskRunner;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.fetch.BundleUses;
+import io.mycelium.runtime.fetch.Wanted;
+import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.ArrayList;
 import java.util.List;

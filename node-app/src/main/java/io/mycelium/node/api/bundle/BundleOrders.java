@@ -1,10 +1,8 @@
 package io.mycelium.node.api.bundle;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
-import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.PreheatReply;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -32,6 +30,8 @@ import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.KnownLog;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.lifecycle.Bundle;
+import io.mycelium.runtime.lifecycle.InstanceId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,6 @@ package io.mycelium.node.api.live;
 
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.registry.ComponentRegistry;
-import io.mycelium.actors.version.ComponentVersionRegistry;
-import io.mycelium.actors.version.Dependents;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.StatementView;
@@ -36,6 +34,8 @@ import io.mycelium.node.api.task.TaskListing;
 import io.mycelium.node.problem.ProblemBoard;
 import io.mycelium.node.problem.ProblemView;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
+import io.mycelium.runtime.version.Dependents;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,6 +1,5 @@
 package io.mycelium.node.api.live;
 
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.proof.JournalProof;
@@ -26,6 +25,7 @@ import io.mycelium.node.notify.Webhooks;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingSection;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.event.Folding;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

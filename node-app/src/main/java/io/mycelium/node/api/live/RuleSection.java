@@ -1,12 +1,12 @@
 package io.mycelium.node.api.live;
 
 import io.mycelium.actors.event.EntityType;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.node.api.service.EntryFields;
 import io.mycelium.node.apply.Section;
+import io.mycelium.runtime.event.Folding;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

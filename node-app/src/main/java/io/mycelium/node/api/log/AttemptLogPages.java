@@ -1,6 +1,5 @@
 package io.mycelium.node.api.log;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
@@ -15,6 +14,7 @@ import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.node.log.LogSources;
 import io.mycelium.node.log.LogSources.Answer;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.mycelium.node.api.release;
 
-import io.mycelium.actors.version.SeenEvidence;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.SeenEvidence;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

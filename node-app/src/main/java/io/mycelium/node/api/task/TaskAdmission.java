@@ -4,7 +4,6 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
@@ -13,6 +12,7 @@ import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.KnownLog;
+import io.mycelium.runtime.version.ComponentVersionRegistry;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -3,7 +3,6 @@ package io.mycelium.node.api.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
@@ -23,6 +22,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.entity.TimedJournal;
+import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

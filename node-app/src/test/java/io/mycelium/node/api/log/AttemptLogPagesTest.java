@@ -2,7 +2,6 @@ package io.mycelium.node.api.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -13,6 +12,7 @@ import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
 import io.mycelium.node.api.task.TaskAttempts;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.node.log.LogSources;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package io.mycelium.node.api.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.version.Evidence;
-import io.mycelium.actors.version.SeenEvidence;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.version.Evidence;
+import io.mycelium.runtime.version.SeenEvidence;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

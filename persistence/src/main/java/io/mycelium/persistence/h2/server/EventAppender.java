@@ -1,13 +1,13 @@
 package io.mycelium.persistence.h2.server;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.Openness;
 import io.mycelium.api.TaskId;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.h2.NewEvents;
+import io.mycelium.runtime.event.Openness;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

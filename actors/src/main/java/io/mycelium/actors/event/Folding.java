@@ -1,7 +1,0 @@
-package io.mycelium.actors.event;
-
-/** A state that computes its successor from an event. */
-public interface Folding<E, S> {
-  /** The state after the event; no clock, no randomness, no I/O. */
-  S after(E event);
-}

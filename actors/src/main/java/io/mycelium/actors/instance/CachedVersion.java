@@ -1,7 +1,0 @@
-package io.mycelium.actors.instance;
-
-import io.mycelium.api.Version;
-import io.mycelium.distribution.Digest;
-
-/** A complete, verified bundle on disk. */
-public record CachedVersion(Version version, Digest root, long contentBytes) {}
