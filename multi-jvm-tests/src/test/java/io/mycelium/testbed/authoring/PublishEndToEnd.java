@@ -74,9 +74,7 @@ final class PublishEndToEnd {
     String warning = "no programs run on node-1:";
     String[] remedies = {"apt install bubblewrap", "mycelium.programs.sandbox = auto"};
     // The status may be 1, since another test revokes a bundle of this fleet.
-    assertThat(verbs.execute(List.of("status")).output())
-        .contains("2 of 2 up")
-        .doesNotContain(warning);
+    assertThat(verbs.run("status").output()).contains("2 of 2 up").doesNotContain(warning);
     Path home = Files.createDirectories(fleet.work().resolve("bare"));
     Files.writeString(
         home.resolve("token"), verbs.done("token", "create", "far", "--role", "admin"));
