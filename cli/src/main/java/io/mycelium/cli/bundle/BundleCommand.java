@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Answers;
-import io.mycelium.cli.ignore.PreparedFolder;
+import io.mycelium.distribution.ignore.PreparedFolder;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
@@ -68,8 +68,11 @@ public final class BundleCommand extends CommandGroup {
               description = "Overrides the declared retention time, for example 30s or 2h.")
           @Nullable Duration retention) {
     try (ProgramFolder program = ProgramFolder.isAt(folder) ? program(folder, key) : null) {
+      if (program == null) {
+        PreparedFolder.refusal(folder).ifPresent(Refusals::refuse);
+      }
       PreparedBundle prepared =
-          program == null ? PreparedFolder.read(folder) : versioned(program, folder);
+          program == null ? PreparedBundle.read(folder) : versioned(program, folder);
       if (retention != null) {
         prepared = prepared.withRetention(retention);
       }

@@ -1,7 +1,7 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.cli.ignore.IgnoreFiles;
-import io.mycelium.cli.ignore.PathList;
+import io.mycelium.distribution.ignore.IgnoreFiles;
+import io.mycelium.distribution.ignore.PathList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.text.Normalizer;

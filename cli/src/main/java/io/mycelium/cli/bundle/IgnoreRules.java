@@ -1,6 +1,6 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.cli.ignore.IgnoreFiles;
+import io.mycelium.distribution.ignore.IgnoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -1,6 +1,7 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.cli.ignore.LikelySecrets;
+import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.ignore.LikelySecrets;
 import io.mycelium.distribution.bundle.Pack;
 import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.distribution.bundle.ProgramVariables;
@@ -42,7 +43,7 @@ record ProgramFiles(Path top, ProgramTree tree) {
         new ProgramFiles(top, new ProgramTree(new TreeMap<>(), new TreeSet<>(), new TreeMap<>()));
     IgnoreRules rules = IgnoreRules.ofProgram(top).and(leftOut);
     var _ = found.addAll(top, rules, 0);
-    LikelySecrets.refuseInProgram(rules, found.tree().files().values());
+    LikelySecrets.refusalInProgram(rules, found.tree().files().values()).ifPresent(Refusals::refuse);
     return found;
   }
 

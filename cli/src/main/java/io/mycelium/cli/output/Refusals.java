@@ -17,6 +17,11 @@ public final class Refusals {
     }
   }
 
+  /** Throws a refusal whose message has names of files, and so is escaped. */
+  public static void refuse(String message) {
+    throw new RefusedException(TerminalText.line(message));
+  }
+
   /** The refusal "SUBJECT can't be DONE: REASON". */
   public static RefusedException cannotBe(String done, Object subject, IOException cause) {
     return new RefusedException(

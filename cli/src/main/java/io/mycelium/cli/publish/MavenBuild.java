@@ -1,6 +1,6 @@
 package io.mycelium.cli.publish;
 
-import io.mycelium.cli.ignore.PreparedFolder;
+import io.mycelium.distribution.ignore.PreparedFolder;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -64,7 +64,8 @@ public final class MavenBuild {
             "the build did not write %s: add the goal 'bundle' of component-kit to pom.xml"
                 .formatted(bundle));
       }
-      return PreparedFolder.read(bundle);
+      PreparedFolder.refusal(bundle).ifPresent(Refusals::refuse);
+      return PreparedBundle.read(bundle);
     } catch (IOException e) {
       throw Refusals.cannotBe("built", module, e);
     }

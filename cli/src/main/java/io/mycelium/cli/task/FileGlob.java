@@ -1,7 +1,8 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.ignore.IgnoreFiles;
-import io.mycelium.cli.ignore.LikelySecrets;
+import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.ignore.IgnoreFiles;
+import io.mycelium.distribution.ignore.LikelySecrets;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi;
@@ -112,7 +113,7 @@ record FileGlob(Path base, List<String> names) {
           secrets.add(file);
         }
       }
-      LikelySecrets.refuse(rules, secrets);
+      LikelySecrets.refusal(rules, secrets, "").ifPresent(Refusals::refuse);
     } catch (IOException e) {
       throw LocalInputs.unreadable(found.base, e);
     }

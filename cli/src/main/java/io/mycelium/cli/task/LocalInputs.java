@@ -1,8 +1,9 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.api.FileLists;
-import io.mycelium.cli.ignore.IgnoreFiles;
-import io.mycelium.cli.ignore.LikelySecrets;
+import io.mycelium.distribution.ignore.IgnoreFiles;
+import io.mycelium.distribution.ignore.LikelySecrets;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.fleet.api.NamedFile;
@@ -83,10 +84,10 @@ public record LocalInputs(SortedMap<String, Path> files) {
           "the folder %s has no files, or only ignored ones; leave out its --file".formatted(path));
     }
     found.forEach(FileTransfers::check);
-    LikelySecrets.refuse(
+    LikelySecrets.refusal(
         rules,
         found.stream().filter(file -> !named.contains(whole(file))).toList(),
-        ", as does a --file of its own");
+        ", as does a --file of its own").ifPresent(Refusals::refuse);
     for (Path file : found) {
       Path name =
           file.getNameCount() == path.getNameCount()

@@ -1,4 +1,4 @@
-package io.mycelium.cli.ignore;
+package io.mycelium.distribution.ignore;
 
 import io.mycelium.distribution.TextFile;
 import java.io.IOException;
@@ -37,6 +37,12 @@ public class IgnoreFiles {
   /** The rules of a folder of input files, which leave out nothing else but their own files. */
   public static IgnoreFiles ofInputs(Path top) {
     return new IgnoreFiles(top, FILE);
+  }
+
+  /** The sentence that tells how to leave out or allow a path of a folder. */
+  public static String remedy(Path top, String path) {
+    return "Add a line for each to %s: '/%2$s' leaves it out, and '!/%2$s' allows it"
+        .formatted(top.resolve(FILE), IgnorePattern.quote(path));
   }
 
   /** The folder that the rules are for. */

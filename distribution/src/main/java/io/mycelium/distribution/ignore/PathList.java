@@ -1,4 +1,4 @@
-package io.mycelium.cli.ignore;
+package io.mycelium.distribution.ignore;
 
 import java.util.Comparator;
 import java.util.List;

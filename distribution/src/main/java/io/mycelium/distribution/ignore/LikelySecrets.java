@@ -1,9 +1,7 @@
-package io.mycelium.cli.ignore;
+package io.mycelium.distribution.ignore;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.mycelium.cli.output.TerminalText;
-import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -13,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -58,10 +58,11 @@ public final class LikelySecrets {
   private LikelySecrets() {}
 
   /**
-   * As {@link #refuse}, and also the git-ignored files with a telling name. Input files are not
+   * As {@link #refusal}, and also for the git-ignored files with a telling name. Input files are not
    * held to that, since git ignores most data.
    */
-  public static void refuseInProgram(IgnoreFiles rules, Collection<Path> files) throws IOException {
+  public static Optional<String> refusalInProgram(IgnoreFiles rules, Collection<Path> files)
+      throws IOException {
     Path top = rules.top();
     IgnoreFiles git = IgnoreFiles.ofGit(top);
     List<String> found = new ArrayList<>();
@@ -70,7 +71,7 @@ public final class LikelySecrets {
         found.add(top.relativize(file).toString());
       }
     }
-    refuseFound(top, found, "");
+    return refusal(found, remedy(top, ""));
   }
 
   private static boolean isKeptFromGit(IgnoreFiles git, Path top, Path file) throws IOException {
@@ -81,30 +82,29 @@ public final class LikelySecrets {
         && !isInstalled(top, file);
   }
 
-  /** Refuses the likely secrets among these files, unless a line of the rules allows them. */
-  public static void refuse(IgnoreFiles rules, Collection<Path> files) throws IOException {
-    refuse(rules, files, "");
-  }
-
-  /** The same; the refusal adds these words on another way to allow a file. */
-  public static void refuse(IgnoreFiles rules, Collection<Path> files, String otherWay)
+  /**
+   * Why these files can't be sent; empty if the rules allow each likely secret among them.
+   *
+   * @param otherWay words on another way to allow a file, or none
+   */
+  public static Optional<String> refusal(IgnoreFiles rules, Collection<Path> files, String otherWay)
       throws IOException {
-    refuseFound(rules.top(), among(rules, files), otherWay);
+    return refusal(among(rules, files), remedy(rules.top(), otherWay));
   }
 
-  private static void refuseFound(Path top, List<String> found, String otherWay) {
-    if (!found.isEmpty()) {
-      throw new RefusedException(
-          TerminalText.line(
-              ("these files look like secrets, and others could read them in the fleet: %1$s."
-                      + " Add a line for each to %2$s: '/%3$s' leaves it out, and '!/%3$s' allows"
-                      + " it%4$s. To give a program a secret, use 'mycelium secret set'")
-                  .formatted(
-                      PathList.of(found),
-                      top.resolve(IgnoreFiles.FILE),
-                      asPattern(found.getFirst()),
-                      otherWay)));
-    }
+  private static UnaryOperator<String> remedy(Path top, String otherWay) {
+    return path -> IgnoreFiles.remedy(top, path) + otherWay;
+  }
+
+  /** The refusal of these paths, if there are any, with the remedy for the first. */
+  static Optional<String> refusal(List<String> found, UnaryOperator<String> remedy) {
+    return found.stream()
+        .findFirst()
+        .map(
+            first ->
+                ("these files look like secrets, and others could read them in the fleet: %s. %s."
+                        + " To give a component a secret, use 'mycelium secret set'")
+                    .formatted(PathList.of(found), remedy.apply(first)));
   }
 
   /** The paths of the likely secrets that no line of the rules allows. */
@@ -116,10 +116,6 @@ public final class LikelySecrets {
       }
     }
     return found;
-  }
-
-  static String asPattern(String path) {
-    return path.replaceAll("[*?\\[\\\\]", "\\\\$0");
   }
 
   /** Whether a file below a folder looks like a secret, by its path or its first bytes. */

@@ -1,4 +1,4 @@
-package io.mycelium.cli.ignore;
+package io.mycelium.distribution.ignore;
 
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +48,11 @@ record IgnorePattern(
                     foldersOnly,
                     negated,
                     !glob.matches("(.*/)?\\*+")));
+  }
+
+  /** The pattern that matches only this path. */
+  static String quote(String path) {
+    return path.replaceAll("[*?\\[\\\\]", "\\\\$0");
   }
 
   boolean matches(String path, boolean isFolder) {
