@@ -5,6 +5,7 @@ import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.ignore.PreparedFolder;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -178,6 +180,10 @@ public final class BundleMojo extends AbstractMojo {
       }
       SigningKey publisher = publisher(key.toPath());
       prepared.write(folder);
+      Optional<String> refusal = PreparedFolder.refusal(folder);
+      if (refusal.isPresent()) {
+        throw new MojoFailureException(refusal.get());
+      }
       Path target = buildDirectory.toPath().resolve(prepared.fileName());
       Manifest manifest = prepared.sign(publisher, target);
       getLog()

@@ -21,6 +21,8 @@ import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.runtime.loader.ClassPathIndex;
 import io.mycelium.runtime.pins.PinReport;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -254,6 +256,18 @@ class BundleMojoTest {
     mojo.execute();
 
     assertSignedBy(key);
+  }
+
+  @Test
+  void bundle_withASecretInItsJar_isNotSigned() throws IOException {
+    mojo.key = temp.resolve("publisher.key").toFile();
+    KeyFiles.writePrivate(mojo.key.toPath(), SigningKey.generate(new SecureRandom()));
+    try (FileSystem jar = FileSystems.newFileSystem(ownJar())) {
+      Files.writeString(jar.getPath(".env"), "TOKEN=made-up");
+    }
+
+    assertThatThrownBy(mojo::execute).hasMessageContainingAll("like secrets", "'!/.env'");
+    assertThat(target.resolve("acme.hello-1.2.3.bundle")).doesNotExist();
   }
 
   private void assertSignedBy(SigningKey key) throws IOException {
