@@ -47,7 +47,7 @@ def refuse(rules: IgnoreRules, files: list[Path], other_way: str = "") -> None:
                 "these files look like secrets, and others could read them in the fleet:"
                 f" {', '.join(found[:_MAX_NAMED])}{more}. Add a line for each to"
                 f" {rules.top / NAME}: '{line}' leaves it out, and '!{line}' allows it{other_way}."
-                " To give a program a secret, use 'mycelium secret set'"
+                " To give a component a secret, use 'mycelium secret set'"
             )
         )
 

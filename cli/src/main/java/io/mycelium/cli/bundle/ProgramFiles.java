@@ -1,10 +1,12 @@
 package io.mycelium.cli.bundle;
 
 import io.mycelium.cli.output.Refusals;
-import io.mycelium.distribution.ignore.LikelySecrets;
 import io.mycelium.distribution.bundle.Pack;
 import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.distribution.bundle.ProgramVariables;
+import io.mycelium.distribution.ignore.IgnoreFiles;
+import io.mycelium.distribution.ignore.LikelySecrets;
+import io.mycelium.distribution.ignore.PathList;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.File;
@@ -17,6 +19,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.text.Normalizer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,14 +40,17 @@ record ProgramFiles(Path top, ProgramTree tree) {
 
   private static final String OR_IGNORE = "or list it in " + IgnoreRules.FILE;
 
-  /** Lists a folder; refuses files that a bundle can't hold, and likely secrets. */
+  /** Lists a folder; refuses files that a bundle can't hold, or that look private. */
   static ProgramFiles read(Path folder, Set<Path> leftOut) throws IOException {
     Path top = folder.toRealPath();
     ProgramFiles found =
         new ProgramFiles(top, new ProgramTree(new TreeMap<>(), new TreeSet<>(), new TreeMap<>()));
     IgnoreRules rules = IgnoreRules.ofProgram(top).and(leftOut);
     var _ = found.addAll(top, rules, 0);
-    LikelySecrets.refusalInProgram(rules, found.tree().files().values()).ifPresent(Refusals::refuse);
+    IgnoreFiles git = GitRules.of(top);
+    Collection<Path> files = found.tree().files().values();
+    LikelySecrets.refusalInProgram(rules, git, files).ifPresent(Refusals::refuse);
+    GitIgnoredFiles.refusal(rules, git, files).ifPresent(Refusals::refuse);
     return found;
   }
 
@@ -146,6 +153,19 @@ record ProgramFiles(Path top, ProgramTree tree) {
                   top.resolve(IgnoreRules.FILE),
                   ProgramFolder.description(top).getFileName()));
     }
+  }
+
+  /** A warning of the names in decomposed form, if there are any. */
+  Optional<String> warning() {
+    List<String> decomposed =
+        tree.files().keySet().stream()
+            .filter(path -> !Normalizer.isNormalized(path, Normalizer.Form.NFC))
+            .toList();
+    return decomposed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "warning: these names have a letter and its accent as two characters, and on Linux the usual spelling does not find them: %s. Rename them in the form NFC."
+                .formatted(PathList.of(decomposed)));
   }
 
   /** The file of the bundle that a path names, also through links. */

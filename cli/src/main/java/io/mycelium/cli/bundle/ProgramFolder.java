@@ -157,7 +157,7 @@ public record ProgramFolder(
     SandboxFields sandbox =
         new SandboxFields(fields, folder, platform == null ? written : platform, access);
     ProgramFiles content = ProgramFiles.read(folder, sandbox.leftOut());
-    List<String> notes = new ArrayList<>(FolderNotes.of(content));
+    List<String> notes = new ArrayList<>(content.warning().stream().toList());
     ProgramTree tree = withCompletedSbom(content.tree(), packs, notes::add);
     Map<String, Program.Operation> operations = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();

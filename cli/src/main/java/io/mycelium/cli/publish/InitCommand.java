@@ -58,7 +58,7 @@ public final class InitCommand extends OutputCommand {
 
   private static final String IGNORED =
       """
-      # What 'mycelium publish' leaves out, in the syntax of .gitignore. That file excludes nothing.
+      # What 'mycelium publish' leaves out, in the syntax of .gitignore. A line with ! allows a file.
       .env
       .env.*
       .env-*

@@ -1,9 +1,9 @@
 package io.mycelium.cli.publish;
 
-import io.mycelium.distribution.ignore.PreparedFolder;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.ignore.PreparedFolder;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
 import java.io.BufferedReader;

@@ -1,11 +1,11 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.output.Refusals;
 import io.mycelium.api.FileLists;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
+import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.distribution.ignore.IgnoreFiles;
 import io.mycelium.distribution.ignore.LikelySecrets;
-import io.mycelium.cli.output.ProgressLines;
-import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
@@ -85,9 +85,10 @@ public record LocalInputs(SortedMap<String, Path> files) {
     }
     found.forEach(FileTransfers::check);
     LikelySecrets.refusal(
-        rules,
-        found.stream().filter(file -> !named.contains(whole(file))).toList(),
-        ", as does a --file of its own").ifPresent(Refusals::refuse);
+            rules,
+            found.stream().filter(file -> !named.contains(whole(file))).toList(),
+            ", as does a --file of its own")
+        .ifPresent(Refusals::refuse);
     for (Path file : found) {
       Path name =
           file.getNameCount() == path.getNameCount()

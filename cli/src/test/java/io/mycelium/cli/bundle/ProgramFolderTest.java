@@ -196,7 +196,7 @@ final class ProgramFolderTest {
   }
 
   @Test
-  void secrets_areRefusedUntilAllowedOrIgnored_andGitIgnoredFilesAreNamed() throws IOException {
+  void secrets_areRefusedUntilAllowedOrIgnored() throws IOException {
     Files.createDirectory(temp.resolve(".git"));
     Files.writeString(temp.resolve(".gitignore"), "/program/dist/");
     write(".gitignore", ".env");
@@ -211,12 +211,62 @@ final class ProgramFolderTest {
     assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining(": dist/b/id.");
 
     write(".myceliumignore", "!/.env\n!dist/**/i*");
-    assertThat(notes(PLAIN)).singleElement().asString().contains("bundled: .env, dist/ (2 files).");
     assertThat(read(PLAIN).files()).hasSize(6);
 
     write(".myceliumignore", ".env*\ndist");
     assertThat(notes(PLAIN)).isEmpty();
     assertThat(read(PLAIN).files()).containsOnlyKeys(".gitignore", "component.yaml");
+  }
+
+  @Test
+  void gitIgnoredFiles_areRefusedUntilAllowedOrLeftOut_exceptBuildOutputs() throws IOException {
+    write(".gitignore", "*.local.yaml\n/data/\n/dist/*\nnode_modules/\n/libs\n/app\n*.jar\nsbom.*");
+    write("app", "\177ELF");
+    write("sbom.cdx.json", "{}");
+    List<String> built =
+        List.of(
+            "a.jar",
+            "dist/a.js",
+            "node_modules/a/a.local.yaml",
+            "libs/a-1.dist-info/RECORD",
+            "libs/six.py");
+    for (String name : built) {
+      write(name, "");
+    }
+    for (String name : List.of("urls.local.yaml", "data/a", "data/b", "dist/a.local.yaml")) {
+      write(name, "made-up");
+    }
+
+    assertThatThrownBy(() -> read(PLAIN))
+        .hasMessageContainingAll(
+            ": data, urls.local.yaml, dist/a.local.yaml.", "'/data' leaves it out", "'!/data'");
+
+    write(".myceliumignore", "*.local.yaml\n!/data");
+    assertThat(read(PLAIN).files())
+        .containsKeys("app", "a.jar", "dist/a.js", "libs/six.py", "data/a")
+        .doesNotContainKey("urls.local.yaml");
+  }
+
+  @Test
+  void folder_thatGitIgnoresAsAWhole_followsOnlyItsOwnRules() throws IOException {
+    Files.createDirectory(temp.resolve(".git"));
+    Files.writeString(temp.resolve(".gitignore"), "*");
+    write("a.sh", "");
+    assertThat(read(PLAIN).files()).containsKey("a.sh");
+
+    write(".gitignore", "notes");
+    write("notes", "");
+    assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining(": notes.");
+  }
+
+  @Test
+  void file_thatGitsExcludesFileNames_isRefused() throws Exception {
+    Path excludes = Files.writeString(temp.resolve("excludes"), "*.mine");
+    assertThat(new ProcessBuilder("git", "init", "-q", temp.toString()).start().waitFor()).isZero();
+    Files.writeString(temp.resolve(".git/config"), "[core]\nexcludesFile = " + excludes);
+    write("a.mine", "");
+
+    assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining(": a.mine.");
   }
 
   @Test

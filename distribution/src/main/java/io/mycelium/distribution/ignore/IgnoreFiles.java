@@ -50,16 +50,15 @@ public class IgnoreFiles {
     return top;
   }
 
-  /** Git's rules for a folder, from the files of the repository around it, if there is one. */
-  public static IgnoreFiles ofGit(Path folder) throws IOException {
-    Path root = folder;
-    while (root != null && !Files.exists(root.resolve(".git"))) {
-      root = root.getParent();
+  /** Git's rules for a tree, with the lines of these further files, of which the last wins. */
+  public static IgnoreFiles ofGit(Path top, List<Path> excludes) throws IOException {
+    IgnoreFiles rules = new IgnoreFiles(top, GIT_FILE);
+    List<IgnorePattern> first = new ArrayList<>();
+    for (Path file : excludes) {
+      first.addAll(read(file));
     }
-    IgnoreFiles rules = new IgnoreFiles(root == null ? folder : root, GIT_FILE);
-    List<IgnorePattern> first = new ArrayList<>(read(rules.top.resolve(".git/info/exclude")));
-    first.addAll(read(rules.top.resolve(GIT_FILE)));
-    rules.patterns.put(rules.top, first);
+    first.addAll(read(top.resolve(GIT_FILE)));
+    rules.patterns.put(top, first);
     return rules;
   }
 
@@ -72,6 +71,18 @@ public class IgnoreFiles {
       return true;
     }
     return lastLine(file, isFolder, _ -> true).filter(line -> !line.negated()).isPresent();
+  }
+
+  /** Whether it is ignored by its name, and not by a line for all files of a folder. */
+  public boolean ignoresByName(Path file, boolean isFolder) throws IOException {
+    return lastLine(file, isFolder, IgnorePattern::namesFiles)
+        .filter(line -> !line.negated())
+        .isPresent();
+  }
+
+  /** Whether a line with {@code !} matches this file or folder. */
+  public boolean includes(Path file, boolean isFolder) throws IOException {
+    return lastLine(file, isFolder, IgnorePattern::negated).isPresent();
   }
 
   /** Whether a line with {@code !} names this file. One for all files of a folder does not. */

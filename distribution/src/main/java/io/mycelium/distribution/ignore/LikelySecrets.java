@@ -58,13 +58,12 @@ public final class LikelySecrets {
   private LikelySecrets() {}
 
   /**
-   * As {@link #refusal}, and also for the git-ignored files with a telling name. Input files are not
-   * held to that, since git ignores most data.
+   * As {@link #refusal}, and also for the git-ignored files with a telling name. Input files are
+   * not held to that, since git ignores most data.
    */
-  public static Optional<String> refusalInProgram(IgnoreFiles rules, Collection<Path> files)
-      throws IOException {
+  public static Optional<String> refusalInProgram(
+      IgnoreFiles rules, IgnoreFiles git, Collection<Path> files) throws IOException {
     Path top = rules.top();
-    IgnoreFiles git = IgnoreFiles.ofGit(top);
     List<String> found = new ArrayList<>();
     for (Path file : files) {
       if ((isOne(top, file) || isKeptFromGit(git, top, file)) && !rules.allows(file)) {
