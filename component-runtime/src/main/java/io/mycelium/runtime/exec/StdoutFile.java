@@ -110,9 +110,11 @@ public record StdoutFile(Path attemptFolder) {
     }
   }
 
-  /** Whether the mask would change the output. */
+  /** Whether the output has one of the credentials that the mask knows. */
   boolean hasSecrets(SecretMask mask) throws IOException {
-    return !mask.isEmpty() && sizeBytes() > 0 && copy(mask, OutputStream.nullOutputStream());
+    return !mask.isEmpty()
+        && sizeBytes() > 0
+        && copy(mask.ofCredentials(), OutputStream.nullOutputStream());
   }
 
   /** The result of a program that has succeeded; a large one is added to the outputs instead. */

@@ -112,7 +112,7 @@ public final class ReadSecrets {
             SecretMask.of(values.keySet().stream().map(ByteBuffer::array).toList()),
             values.values().stream()
                 .flatMap(String::lines)
-                .flatMap(line -> Stream.concat(Stream.of(line.strip()), SecretForms.parts(line)))
+                .flatMap(line -> Stream.concat(Stream.of(line.strip()), SecretParts.of(line)))
                 .toList());
     known = current;
     return current;

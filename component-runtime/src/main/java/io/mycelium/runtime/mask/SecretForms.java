@@ -9,9 +9,6 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,23 +17,6 @@ import java.util.stream.Stream;
 final class SecretForms {
   private static final String CONTROLS = "\007\b\t\013\f\r\033";
   private static final String CONTROL_LETTERS = "abtvfrE";
-
-  /** Shorter values in a file of settings are mostly ordinary words and numbers. */
-  private static final int MIN_PART_BYTES = 8;
-
-  /**
-   * The value of a setting, a quoted one as in JSON, the password in an address, and a path with a
-   * word that is long enough for a token.
-   */
-  private static final List<Pattern> PARTS =
-      List.of(
-          Pattern.compile(
-              "(?s)^\\s*+(?:export\\s++)?[\\w.-]++\\s*+(?:=|:\\s)\\s*+['\"]?+(.*?)['\"]?(?:\\s+#.*)?$"),
-          Pattern.compile("\"\\s*+:\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\""),
-          Pattern.compile("://[^/:@\\s]*+:([^/\\s]+)@"),
-          Pattern.compile("https?://[^/\\s]++(?=[^\\s\"']*?[\\w-]{12})(/[^\\s\"']++)"));
-
-  private static final Pattern PERCENT = Pattern.compile("%(\\p{XDigit}{2})");
 
   /** For each byte, 1 if it {@linkplain #counts counts}, so that a scan needs no branch. */
   private static final byte[] COUNTS = new byte[256];
@@ -72,19 +52,19 @@ final class SecretForms {
   /** The compared bytes of each form. Each line of the value stands alone, as it does in a log. */
   static Stream<byte[]> of(byte[] value) {
     String whole = new String(value, ISO_8859_1).strip();
-    return Stream.concat(Stream.of(whole), whole.lines().flatMap(SecretForms::parts))
+    return ofAll(Stream.concat(Stream.of(whole), whole.lines().flatMap(SecretParts::of)));
+  }
+
+  /** The same for only the {@linkplain SecretParts#credentials credentials} in a value. */
+  static Stream<byte[]> ofCredentials(byte[] value) {
+    return ofAll(SecretParts.credentials(new String(value, ISO_8859_1)));
+  }
+
+  private static Stream<byte[]> ofAll(Stream<String> values) {
+    return values
         .flatMap(SecretForms::ofValue)
         .distinct()
         .map(form -> compared(form.getBytes(ISO_8859_1)));
-  }
-
-  /** The values within a line of a file of settings, which a program is likely to use alone. */
-  static Stream<String> parts(String line) {
-    return PARTS.stream()
-        .flatMap(pattern -> pattern.matcher(line).results())
-        .map(found -> found.group(1).replace("\\n", "\n"))
-        .flatMap(part -> Stream.of(part, fromUrl(part)).distinct())
-        .filter(part -> compared(part.getBytes(ISO_8859_1)).length >= MIN_PART_BYTES);
   }
 
   private static Stream<String> ofValue(String value) {
@@ -151,15 +131,6 @@ final class SecretForms {
       }
     }
     return ascii.toString();
-  }
-
-  private static String fromUrl(String part) {
-    return PERCENT
-        .matcher(part)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    Character.toString(HexFormat.fromHexDigits(found.group(1)))));
   }
 
   /** The characters that depend on the value alone if {@code lead} other bytes come before it. */

@@ -13,6 +13,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +30,7 @@ public final class SecretMask {
   public static final String STARS = "***";
 
   /** Masks nothing. */
-  public static final SecretMask NONE = new SecretMask(0, List.of());
+  public static final SecretMask NONE = new SecretMask(0, Map.of());
 
   /** A shorter form would match ordinary text everywhere, and so give itself away. */
   static final int MIN_BYTES = Integer.BYTES;
@@ -37,7 +38,7 @@ public final class SecretMask {
   /** A longer form is found in pieces, so that a stream needs little look-ahead. */
   private static final int MAX_PIECE_BYTES = 64;
 
-  private static final int STORED_PIECE_BYTES = 12;
+  private static final int STORED_PIECE_BYTES = 13;
   private static final int WORD_SHIFT = Integer.numberOfTrailingZeros(Long.SIZE);
   private static final int BLOCK_BYTES = 64 << 10;
 
@@ -52,15 +53,20 @@ public final class SecretMask {
   private record Match(int from, int to) {}
 
   private final long salt;
+
+  /** Each piece, and whether it belongs to a credential. */
+  private final Map<Piece, Boolean> pieces;
+
   private final Map<Character, List<Piece>> byHead;
 
   /** A bit for each key of {@link #byHead}. */
   private final long[] heads = new long[(Character.MAX_VALUE + 1) / Long.SIZE];
 
-  private SecretMask(long salt, List<Piece> pieces) {
+  private SecretMask(long salt, Map<Piece, Boolean> pieces) {
     this.salt = salt;
-    this.byHead = pieces.stream().collect(Collectors.groupingBy(Piece::head));
-    pieces.forEach(piece -> heads[piece.head() >>> WORD_SHIFT] |= 1L << piece.head());
+    this.pieces = pieces;
+    this.byHead = pieces.keySet().stream().collect(Collectors.groupingBy(Piece::head));
+    pieces.keySet().forEach(piece -> heads[piece.head() >>> WORD_SHIFT] |= 1L << piece.head());
   }
 
   /** The mask of these values. */
@@ -69,15 +75,30 @@ public final class SecretMask {
       return NONE;
     }
     long salt = new SecureRandom().nextLong();
-    return new SecretMask(
-        salt,
-        values.stream()
-            .filter(value -> SecretForms.compared(value).length >= MIN_BYTES)
-            .flatMap(SecretForms::of)
-            .filter(form -> form.length >= MIN_BYTES)
-            .flatMap(form -> pieces(ByteBuffer.wrap(form), salt))
-            .distinct()
-            .toList());
+    Map<Piece, Boolean> pieces = new HashMap<>();
+    for (byte[] value : values) {
+      if (SecretForms.compared(value).length >= MIN_BYTES) {
+        pieces(SecretForms.of(value), salt).forEach(piece -> pieces.putIfAbsent(piece, false));
+        pieces(SecretForms.ofCredentials(value), salt).forEach(piece -> pieces.put(piece, true));
+      }
+    }
+    return new SecretMask(salt, pieces);
+  }
+
+  /**
+   * The mask without the harmless parts of the values, such as {@code localhost} in a file of
+   * settings. Masking those costs nothing, but refusing a text for them would.
+   */
+  public SecretMask ofCredentials() {
+    Map<Piece, Boolean> kept = new HashMap<>(pieces);
+    kept.values().removeIf(isCredential -> !isCredential);
+    return new SecretMask(salt, kept);
+  }
+
+  private static Stream<Piece> pieces(Stream<byte[]> forms, long salt) {
+    return forms
+        .filter(form -> form.length >= MIN_BYTES)
+        .flatMap(form -> pieces(ByteBuffer.wrap(form), salt));
   }
 
   private static Stream<Piece> pieces(ByteBuffer form, long salt) {
@@ -113,6 +134,11 @@ public final class SecretMask {
   /** Whether it masks nothing. */
   public boolean isEmpty() {
     return byHead.isEmpty();
+  }
+
+  /** Whether a text has any of the secrets. */
+  public boolean isIn(byte[] text) {
+    return !isEmpty() && !find(text).isEmpty();
   }
 
   /** The text without the secrets. */
@@ -245,12 +271,13 @@ public final class SecretMask {
 
   /** The stored form. */
   byte[] encode() {
-    List<Piece> pieces = byHead.values().stream().flatMap(List::stream).toList();
     ByteBuffer stored =
         ByteBuffer.allocate(Long.BYTES + pieces.size() * STORED_PIECE_BYTES).putLong(salt);
-    for (Piece piece : pieces) {
-      stored.putChar(piece.head()).put(piece.middle()).put(piece.length()).putLong(piece.digest());
-    }
+    pieces.forEach(
+        (piece, isCredential) -> {
+          stored.putChar(piece.head()).put(piece.middle()).put(piece.length());
+          stored.putLong(piece.digest()).put((byte) (isCredential ? 1 : 0));
+        });
     return stored.array();
   }
 
@@ -261,10 +288,11 @@ public final class SecretMask {
     }
     ByteBuffer stored = ByteBuffer.wrap(bytes);
     long salt = stored.getLong();
-    List<Piece> pieces = new ArrayList<>();
+    Map<Piece, Boolean> pieces = new HashMap<>();
     while (stored.hasRemaining()) {
-      pieces.add(new Piece(stored.getChar(), stored.get(), stored.get(), stored.getLong()));
-      if (pieces.getLast().length() < MIN_BYTES) {
+      Piece piece = new Piece(stored.getChar(), stored.get(), stored.get(), stored.getLong());
+      pieces.put(piece, stored.get() != 0);
+      if (piece.length() < MIN_BYTES) {
         throw new IOException("the mask of the secrets is damaged");
       }
     }

@@ -1,0 +1,112 @@
+package io.mycelium.runtime.mask;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The values within a secret that is a file of settings or an address, which a program is likely to
+ * use alone. Some are credentials, and others as harmless as {@code localhost}.
+ */
+final class SecretParts {
+  /** Shorter values in a file of settings are mostly ordinary words and numbers. */
+  private static final int MIN_PART_BYTES = 8;
+
+  /** A setting, and a quoted one as in JSON; each with its name and its value. */
+  private static final List<Pattern> SETTINGS =
+      List.of(
+          Pattern.compile(
+              "(?s)^\\s*+(?:(?:export|-)\\s++)?([\\w.-]++)\\s*+(?:=|:\\s)\\s*+['\"]?+(.*?)['\"]?(?:\\s+#.*)?$"),
+          Pattern.compile("([\\w.-]{0,64}+)\"\\s*+:\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\""));
+
+  private static final Pattern PASSWORD = Pattern.compile("://[^/:@\\s]*+:([^/\\s]+)@");
+
+  /** The path of an address with a word that is long enough for a token. */
+  private static final Pattern PATH =
+      Pattern.compile("https?://[^/\\s]++(?=[^\\s\"']*?[\\w-]{12})(/[^\\s\"']++)");
+
+  /**
+   * A comment, a heading, the marker of a key, punctuation, or a field of JSON without a string.
+   */
+  private static final Pattern STRUCTURE =
+      Pattern.compile("\\s*+([#;\\[].*|-----.*|.*[:{\\[]|\\W*|\"[^\"]*\"\\s*:[^\"]*)\\s*");
+
+  /** Wider than the names of {@link Credentials}, since the whole file is known to be secret. */
+  private static final Pattern SECRET_NAME =
+      Pattern.compile(
+          "(?i).*(pass|secret|credential).*|.*(pwd?|token|key|auth|authorization|login|salt|pin|cookie)s?[\\d_]*");
+
+  /** The names of values that may look generated, and give no access. */
+  private static final Pattern PUBLIC_NAME =
+      Pattern.compile("(?i).*(host|server|user|name|email|region|bucket|database|model|version)");
+
+  private static final Pattern PERCENT = Pattern.compile("%(\\p{XDigit}{2})");
+
+  private record Part(String text, boolean isCredential) {}
+
+  private SecretParts() {}
+
+  /** The longer values within a line. */
+  static Stream<String> of(String line) {
+    return texts(parts(line));
+  }
+
+  /** The lines and values of a secret that may give access. A single line always does. */
+  static Stream<String> credentials(String secret) {
+    List<String> lines = secret.strip().lines().toList();
+    return lines.stream()
+        .flatMap(
+            line ->
+                Stream.concat(
+                    lines.size() > 1 && isHarmless(line) ? Stream.empty() : Stream.of(line),
+                    texts(parts(line).filter(Part::isCredential))));
+  }
+
+  private static boolean isHarmless(String line) {
+    if (parts(line).anyMatch(Part::isCredential)) {
+      return false;
+    }
+    // Padded Base64 reads like a setting without a value.
+    return parts(line).anyMatch(part -> !part.text().matches("=*"))
+        || (!Credentials.looksGenerated(line)
+            && (STRUCTURE.matcher(line).matches() || line.matches("[A-Z_]+=")));
+  }
+
+  private static Stream<Part> parts(String line) {
+    return Stream.of(
+            SETTINGS.stream()
+                .flatMap(pattern -> pattern.matcher(line).results())
+                .map(is -> new Part(is.group(2), isCredential(is.group(1), is.group(2)))),
+            PASSWORD.matcher(line).results().map(is -> new Part(is.group(1), true)),
+            PATH.matcher(line)
+                .results()
+                .map(is -> new Part(is.group(1), Credentials.looksGenerated(is.group(1)))))
+        .flatMap(parts -> parts);
+  }
+
+  private static boolean isCredential(String name, String value) {
+    return SECRET_NAME.matcher(name).matches()
+        || PASSWORD.matcher(value).find()
+        || (Credentials.looksGenerated(value) && !PUBLIC_NAME.matcher(name).matches());
+  }
+
+  private static Stream<String> texts(Stream<Part> parts) {
+    return parts
+        .map(part -> part.text().replace("\\n", "\n"))
+        .flatMap(part -> Stream.of(part, fromUrl(part)).distinct())
+        .filter(part -> SecretForms.compared(part.getBytes(ISO_8859_1)).length >= MIN_PART_BYTES);
+  }
+
+  private static String fromUrl(String part) {
+    return PERCENT
+        .matcher(part)
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(
+                    Character.toString(HexFormat.fromHexDigits(found.group(1)))));
+  }
+}
