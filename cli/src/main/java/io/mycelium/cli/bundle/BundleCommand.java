@@ -69,7 +69,7 @@ public final class BundleCommand extends CommandGroup {
           @Nullable Duration retention) {
     try (ProgramFolder program = ProgramFolder.isAt(folder) ? program(folder, key) : null) {
       if (program == null) {
-        PreparedFolder.refusal(folder).ifPresent(Refusals::refuse);
+        Refusals.ifAny(PreparedFolder.refusal(folder));
       }
       PreparedBundle prepared =
           program == null ? PreparedBundle.read(folder) : versioned(program, folder);

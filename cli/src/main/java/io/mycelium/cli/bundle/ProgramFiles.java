@@ -49,8 +49,8 @@ record ProgramFiles(Path top, ProgramTree tree) {
     var _ = found.addAll(top, rules, 0);
     IgnoreFiles git = GitRules.of(top);
     Collection<Path> files = found.tree().files().values();
-    LikelySecrets.refusalInProgram(rules, git, files).ifPresent(Refusals::refuse);
-    GitIgnoredFiles.refusal(rules, git, files).ifPresent(Refusals::refuse);
+    Refusals.ifAny(LikelySecrets.refusalInProgram(rules, git, files));
+    Refusals.ifAny(GitIgnoredFiles.refusal(rules, git, files));
     return found;
   }
 

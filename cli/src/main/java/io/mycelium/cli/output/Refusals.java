@@ -2,6 +2,7 @@ package io.mycelium.cli.output;
 
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The refusals that many commands share. */
@@ -17,9 +18,11 @@ public final class Refusals {
     }
   }
 
-  /** Throws a refusal whose message has names of files, and so is escaped. */
-  public static void refuse(String message) {
-    throw new RefusedException(TerminalText.line(message));
+  /** Throws the refusal, if there is one. It may have names of files, and so is escaped. */
+  public static void ifAny(Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      throw new RefusedException(TerminalText.line(refusal.get()));
+    }
   }
 
   /** The refusal "SUBJECT can't be DONE: REASON". */

@@ -64,7 +64,7 @@ public final class MavenBuild {
             "the build did not write %s: add the goal 'bundle' of component-kit to pom.xml"
                 .formatted(bundle));
       }
-      PreparedFolder.refusal(bundle).ifPresent(Refusals::refuse);
+      Refusals.ifAny(PreparedFolder.refusal(bundle));
       return PreparedBundle.read(bundle);
     } catch (IOException e) {
       throw Refusals.cannotBe("built", module, e);

@@ -113,7 +113,7 @@ record FileGlob(Path base, List<String> names) {
           secrets.add(file);
         }
       }
-      LikelySecrets.refusal(rules, secrets, "").ifPresent(Refusals::refuse);
+      Refusals.ifAny(LikelySecrets.refusal(rules, secrets, ""));
     } catch (IOException e) {
       throw LocalInputs.unreadable(found.base, e);
     }

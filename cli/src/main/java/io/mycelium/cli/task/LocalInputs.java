@@ -84,11 +84,11 @@ public record LocalInputs(SortedMap<String, Path> files) {
           "the folder %s has no files, or only ignored ones; leave out its --file".formatted(path));
     }
     found.forEach(FileTransfers::check);
-    LikelySecrets.refusal(
+    Refusals.ifAny(
+        LikelySecrets.refusal(
             rules,
             found.stream().filter(file -> !named.contains(whole(file))).toList(),
-            ", as does a --file of its own")
-        .ifPresent(Refusals::refuse);
+            ", as does a --file of its own"));
     for (Path file : found) {
       Path name =
           file.getNameCount() == path.getNameCount()
