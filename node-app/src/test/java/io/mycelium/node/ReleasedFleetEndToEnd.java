@@ -3,6 +3,8 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.persistence.audit.ChainVerifier;
 import io.mycelium.persistence.h2.H2Reader;
 import java.io.IOException;
@@ -67,6 +69,18 @@ final class ReleasedFleetEndToEnd {
     if (!release.endsWith(Samples.FIRST)) {
       fleet.done("run", "empty", "nothing");
     }
+  }
+
+  @Tag("upgrade")
+  @Test
+  void directory_ofAnEarlierRelease_isClosedToItByTheFirstStart() throws Exception {
+    Samples.unzip(Samples.last().resolveSibling("0.3.0").resolve("fleet.zip"), fleet.data());
+    FleetDirectory directory = FleetDirectory.open(fleet.data()).orElseThrow();
+    assertThat(directory.oldestVersion()).hasToString("0.1.0");
+
+    fleet.done("up", "--detach");
+
+    assertThat(directory.oldestVersion()).isEqualTo(ProgramVersion.PREVIOUS);
   }
 
   @Tag("slow")

@@ -2,6 +2,7 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
@@ -196,15 +197,24 @@ class TidyTest {
 
   @Test
   void firstVersions_areDeclaredOnlyAsFeatures() {
-    // The others have the current versions, a new component's first one, the APIs and the layouts.
+    // The others have the current versions, a new component's first one, the APIs, the layouts,
+    // and the versions of old members that may still be recorded.
     Pattern literal =
-        Pattern.compile(
-            "(?<!(_VERSION|CURRENT) = Version\\.parse\\()\"0\\.\\d+\\.(\\d+)?\"(?!\\),\\s+Feature)");
+        Pattern.compile("(?<!(_VERSION|CURRENT) = Version\\.parse\\()\"0\\.\\d+\\.(\\d+)?\"");
     assertThat(shippedSourcesWith(literal))
         .as("add a constant to Feature")
         .filteredOn(file -> !file.startsWith("components/"))
         .map(file -> file.substring(file.lastIndexOf('/') + 1))
-        .containsExactly("Feature.java", "FleetDirectory.java");
+        .containsExactlyInAnyOrder(
+            "Feature.java", "FleetDirectory.java", "OlderMembers.java", "VersionGate.java");
+  }
+
+  @Test
+  void features_areNewerThanThePreviousVersion() {
+    assertThat(Feature.values())
+        .filteredOn(feature -> feature.since().compareTo(ProgramVersion.PREVIOUS) <= 0)
+        .as("every node has these; delete them with their checks, but no reader of stored data")
+        .isEmpty();
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.InlineFiles;
@@ -23,6 +24,8 @@ import io.mycelium.runtime.stream.TimedLink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +46,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   private final Path temp;
   private final FileFolder disk;
   private final FileFolder cache;
-  private final WorkerUploads member;
+  private volatile WorkerUploads member;
   private final WorkerFiles worker;
   private volatile List<Link> ends = MemoryLink.pair();
   private final AtomicInteger answers = new AtomicInteger();
@@ -153,15 +156,19 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   @Test
   void keep_ofAHugeFile_waitsWhileTheMemberSaysThatItWorks() throws IOException {
     StoredFile file = new StoredFile(Digest.of(new byte[1]), 11L << 30);
-    disk.quota().admitHugeBy(this::refuseAfterAnAnswer);
+    FileLimits limits = new FileLimits(50L << 30, 0, Duration.ofDays(1), Duration.ZERO);
+    FileFolder slow =
+        new FileFolder(
+            temp.resolve("slow"), limits, _ -> refuseAfterAnAnswer(), InstantSource.system());
+    member = new WorkerUploads(slow, new FileUploads(slow), UploadsFuzz.alone(slow));
 
-    assertThatThrownBy(() -> worker.keep(List.of(file))).hasMessage("too old");
+    assertThatThrownBy(() -> worker.keep(List.of(file))).hasMessage("slow disk");
     assertThat(answers).hasValueGreaterThan(1);
   }
 
-  private void refuseAfterAnAnswer() {
+  private long refuseAfterAnAnswer() {
     Awaitility.await().atMost(Upload.LIMIT).until(() -> answers.get() > 0);
-    throw new FileStoreException(FileStoreException.Reason.INVALID, "too old");
+    throw new FileStoreException(FileStoreException.Reason.INVALID, "slow disk");
   }
 
   @Test

@@ -119,8 +119,7 @@ final class EntityTypes {
                 new TaskHolders(process),
                 drains,
                 clock,
-                process.storeTime::nanos,
-                () -> true);
+                process.storeTime::nanos);
     add(
         ComponentActor.KEY,
         new ComponentCommand.Stop(),
@@ -148,7 +147,6 @@ final class EntityTypes {
             TaskKeys.NONE,
             AwaitedJobs.NONE,
             new AdoptionPorts(
-                () -> true,
                 Optional::empty,
                 () -> Duration.ofNanos(process.nanos()),
                 process.world.turnover::hasDeparted,
@@ -223,7 +221,7 @@ final class EntityTypes {
     add(
         KeyValueActor.KEY,
         new KeyValueCommand.Stop(),
-        (id, _) -> KeyValueActor.create(id, clock, process::nanos, () -> true));
+        (id, _) -> KeyValueActor.create(id, clock, process::nanos));
     InstantSource settled =
         () -> clock.instant().minusMillis(Math.max(0, process.machine.clockOffsetMs));
     add(TokenActor.KEY, new TokenCommand.Stop(), (_, _) -> TokenActor.create(clock, settled));

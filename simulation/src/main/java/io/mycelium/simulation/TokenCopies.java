@@ -1,12 +1,9 @@
 package io.mycelium.simulation;
 
 import io.mycelium.actors.token.TokenActor;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.ApiToken;
-import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
-import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.SecurityApi.TokenFacts;
 import io.mycelium.machine.identity.FleetTokens;
@@ -26,9 +23,6 @@ final class TokenCopies {
   static final String INVARIANT = "REVOKED_STAYS";
   private static final long REFRESH_MS = 7_000;
   private static final long OUTLIVES_STEP_MS = 30_000;
-  private static final VersionGate GATE =
-      new VersionGate(
-          () -> List.of(new Resource("n1", Map.of("version", "0.3.0"))), () -> NodeNames.NONE);
 
   private final World world;
   private final SecureRandom random = SimulatedReleases.fixedRandom(4);
@@ -129,11 +123,7 @@ final class TokenCopies {
 
   private TokenOrders ordersOf(NodeProcess node) {
     return new TokenOrders(
-        world.threads.entities(node),
-        new SimulatedReader(world),
-        copyOf(node.machine),
-        GATE,
-        random);
+        world.threads.entities(node), new SimulatedReader(world), copyOf(node.machine), random);
   }
 
   private FleetTokens copyOf(Machine machine) {

@@ -109,7 +109,6 @@ final class WorkerTurnover implements SharedRecords {
                 new WorkerDepartures.Ports(
                     Optional.of(roster),
                     new Supervisor(member),
-                    Optional::empty,
                     _ -> OptionalInt.empty(),
                     (_, _) -> List.of(),
                     (worker, _) -> world.story.note(worker.id() + " has departed"),

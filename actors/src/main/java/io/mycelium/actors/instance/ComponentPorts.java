@@ -4,7 +4,6 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.node.Drains;
 import io.mycelium.runtime.lifecycle.Releases;
 import java.time.InstantSource;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,7 +17,6 @@ import java.util.function.LongSupplier;
  * @param clock stamps events and retries
  * @param nanos a monotonic clock for lease expiry and idleness; it pauses while the journal is
  *     unreachable, because a holder that has to recover can't renew then
- * @param sharing whether all nodes can read the events of a shared lease
  */
 public record ComponentPorts(
     AgentPort hands,
@@ -27,5 +25,4 @@ public record ComponentPorts(
     Holders holders,
     Drains drains,
     InstantSource clock,
-    LongSupplier nanos,
-    BooleanSupplier sharing) {}
+    LongSupplier nanos) {}

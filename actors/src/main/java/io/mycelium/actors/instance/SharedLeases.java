@@ -93,8 +93,7 @@ final class SharedLeases {
     streak = now - askedAtNanos > MAX_GAP.toNanos() ? 1 : streak + 1;
     askedAtNanos = now;
     // INVARIANT: the state knows an attempt exactly if its unrecorded lease has been recorded.
-    return ports.sharing().getAsBoolean()
-        && isUnknown(state, holder)
+    return isUnknown(state, holder)
         && state.leases().size() + MAX_TASKS < ComponentState.MAX_LEASES
         && current(state).map(share -> share.takes(holder.task())).orElse(streak >= MIN_STREAK);
   }

@@ -5,14 +5,12 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.KeyValueStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -45,7 +43,6 @@ public final class KeyValueActor
   private static final int MAX_BATCH = 16;
 
   private final LongSupplier nanos;
-  private final BooleanSupplier upgraded;
   private final Map<Watcher, Watching> watchers = new LinkedHashMap<>();
 
   private record Watcher(ActorRef<KeyValuePush> to, String prefix) {}
@@ -53,31 +50,25 @@ public final class KeyValueActor
   /** The expiry of a watch, and the last revision that was sent to the watcher. */
   private record Watching(long untilNanos, long revision) {}
 
-  private KeyValueActor(
-      String store, InstantSource clock, LongSupplier nanos, BooleanSupplier upgraded) {
+  private KeyValueActor(String store, InstantSource clock, LongSupplier nanos) {
     super(PersistenceId.of(KEY.name(), store), EVENTS, clock);
     this.nanos = nanos;
-    this.upgraded = upgraded;
   }
 
   /** Creates the store of a component; {@code nanos} is the monotonic clock for watch expiry. */
   public static Behavior<KeyValueCommand> create(
       ComponentId component, InstantSource clock, LongSupplier nanos) {
-    return create(component.value(), clock, nanos, () -> true);
+    return create(component.value(), clock, nanos);
   }
 
-  /**
-   * Creates the store with this entity id.
-   *
-   * @param upgraded whether every node runs version 0.3.0; it may learn that only after a call
-   */
+  /** Creates the store with this entity id. */
   public static Behavior<KeyValueCommand> create(
-      String store, InstantSource clock, LongSupplier nanos, BooleanSupplier upgraded) {
+      String store, InstantSource clock, LongSupplier nanos) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  KeyValueActor entity = new KeyValueActor(store, clock, nanos, upgraded);
+                  KeyValueActor entity = new KeyValueActor(store, clock, nanos);
                   var _ = entity.repeating(timers, new KeyValueCommand.Sweep(), SWEEP_INTERVAL);
                   return entity.batching(
                       KeyValueCommand.class, KeyValueActor::isAboutAKey, MAX_BATCH);
@@ -126,26 +117,19 @@ public final class KeyValueActor
       case KeyValueCommand.Page(var prefix, var after, var replyTo) ->
           Decision.reply(replyTo::tell, KeyValueDecisions.page(state, prefix, after));
       case KeyValueCommand.Write write ->
-          write(KeyValueDecisions.write(state, write, mayForget(state)), write.replyTo());
+          write(KeyValueDecisions.write(state, write), write.replyTo());
       case KeyValueCommand.Watch watch -> watch(state, watch);
       case KeyValueCommand.Unwatch(var watcher) -> {
         watchers.keySet().removeIf(is -> is.to().equals(watcher));
         yield Decision.none();
       }
       case KeyValueCommand.Sweep() -> {
-        var _ = mayForget(state);
         long now = nanos.getAsLong();
         watchers.values().removeIf(is -> is.untilNanos() - now <= 0);
         yield Decision.none();
       }
       case KeyValueCommand.Stop() -> Decision.stop();
     };
-  }
-
-  /** Asks early, so that the answer is there when the store is full. */
-  private boolean mayForget(KeyValueState state) {
-    return state.forgotten() != null
-        || (state.entries().size() > KeyValueStore.MAX_KEYS / 2 && upgraded.getAsBoolean());
   }
 
   private Decision<KeyValueEvent, KeyValueState> write(

@@ -37,10 +37,8 @@ final class KeyValueDecisions {
   /**
    * Decides a write. The first write of a node's new incarnation records that incarnation. A write
    * of an older incarnation than a recorded one is refused, and the refusal is recorded once.
-   *
-   * @param mayForget whether every node reads {@link KeyValueEvent.Forgotten}
    */
-  static Outcome write(KeyValueState state, KeyValueCommand.Write write, boolean mayForget) {
+  static Outcome write(KeyValueState state, KeyValueCommand.Write write) {
     long known = state.incarnation(write.by().node());
     if (write.by().incarnation() < known) {
       KeyValueReply reply = new KeyValueReply.Stale(known);
@@ -51,8 +49,7 @@ final class KeyValueDecisions {
     }
     Outcome outcome =
         switch (write) {
-          case KeyValueCommand.Put put ->
-              put(state, put.key(), put.value(), put.expectedVersion(), mayForget);
+          case KeyValueCommand.Put put -> put(state, put.key(), put.value(), put.expectedVersion());
           case KeyValueCommand.Delete delete ->
               delete(state, delete.key(), delete.expectedVersion());
         };
@@ -62,12 +59,10 @@ final class KeyValueDecisions {
   }
 
   /** A new key in a full store takes the place of the key that has been deleted for longest. */
-  static Outcome put(
-      KeyValueState state, String key, byte[] value, long expectedVersion, boolean mayForget) {
+  static Outcome put(KeyValueState state, String key, byte[] value, long expectedVersion) {
     Optional<KeyValueEntry> entry = state.entry(key);
     boolean needsRoom = entry.isEmpty() && state.entries().size() >= KeyValueStore.MAX_KEYS;
-    Optional<KeyValueEntry> replaced =
-        needsRoom && mayForget ? state.oldestDeleted() : Optional.empty();
+    Optional<KeyValueEntry> replaced = needsRoom ? state.oldestDeleted() : Optional.empty();
     Optional<String> refusal =
         refusal(key)
             .or(() -> tooLarge(value))
@@ -181,11 +176,8 @@ final class KeyValueDecisions {
   }
 
   private static String noRoom(KeyValueState state) {
-    return state.oldestDeleted().isEmpty()
-        ? "there are %d keys, allowed are %d: delete some first"
-            .formatted(state.entries().size(), KeyValueStore.MAX_KEYS)
-        : "there are %d keys, allowed are %d; deleted ones count until every node has run version 0.3.0 for a minute: upgrade the nodes, or reuse a deleted key"
-            .formatted(state.entries().size(), KeyValueStore.MAX_KEYS);
+    return "there are %d keys, allowed are %d: delete some first"
+        .formatted(state.entries().size(), KeyValueStore.MAX_KEYS);
   }
 
   private static Optional<String> full(

@@ -1,6 +1,5 @@
 package io.mycelium.actors.placement;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.file.StoredFile;
 import java.util.List;
@@ -21,11 +20,6 @@ public interface FleetViews {
   /** Asks how many bytes of these files each node has. */
   default CompletionStage<Map<NodeId, Long>> holders(List<StoredFile> files) {
     return CompletableFuture.completedFuture(Map.of());
-  }
-
-  /** Whether every node is known to have a feature; cheap, never blocks. */
-  default boolean allows(Feature feature) {
-    return false;
   }
 
   /** A subscription, which ends when it is closed. */

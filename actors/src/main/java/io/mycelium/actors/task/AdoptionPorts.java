@@ -3,21 +3,18 @@ package io.mycelium.actors.task;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * The facts by which a task waits for a paused attempt. No call blocks.
  *
- * @param allowed whether every node reads the events of an adoption
  * @param lostAfter the fleet's setting; empty for the default
  * @param uptime how long this member has hosted entities without a restart or a freeze
  * @param removed whether a node was removed from the fleet or revoked
  * @param member whether a node is this member, or one that it has seen in the cluster
  */
 public record AdoptionPorts(
-    BooleanSupplier allowed,
     Supplier<Optional<Duration>> lostAfter,
     Supplier<Duration> uptime,
     Predicate<NodeId> removed,
@@ -26,9 +23,5 @@ public record AdoptionPorts(
   /** No attempt is adopted. */
   static final AdoptionPorts NONE =
       new AdoptionPorts(
-          () -> false,
-          () -> Optional.of(Duration.ZERO),
-          () -> Duration.ZERO,
-          _ -> false,
-          _ -> true);
+          () -> Optional.of(Duration.ZERO), () -> Duration.ZERO, _ -> false, _ -> true);
 }

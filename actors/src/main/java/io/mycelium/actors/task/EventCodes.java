@@ -7,21 +7,6 @@ import org.jspecify.annotations.Nullable;
 final class EventCodes {
   private EventCodes() {}
 
-  /** The event as a node before version 0.3.0 can read it. */
-  static TaskEvent without(TaskEvent event) {
-    return switch (event) {
-      case TaskEvent.AttemptLost lost ->
-          new TaskEvent.AttemptLost(lost.attempt(), lost.reason(), lost.orderly());
-      case TaskEvent.AttemptFailed failed ->
-          new TaskEvent.AttemptFailed(
-              failed.attempt(), failed.reason(), failed.retry(), failed.backoff());
-      case TaskEvent.Failed end -> new TaskEvent.Failed(end.attempt(), end.reason(), end.files());
-      case TaskEvent.Cancelled end ->
-          new TaskEvent.Cancelled(end.attempt(), end.reason(), end.files());
-      default -> event;
-    };
-  }
-
   /**
    * Whether an event that ends a running attempt may have been stored while the attempt still ran.
    * An attempt that has asked for its own move hands over to its successor, and is left out.

@@ -40,7 +40,7 @@ record OfferReplies(
         events =
             ports.adoptionRules().paused(running, false, memory.silence(ports.nanos().getAsLong()));
       } else if (offer.incarnation() == running.incarnation()) {
-        events = declared(running, offer.token(), offer.restarting());
+        events = ports.adoptionRules().declared(running, offer.token(), offer.restarting());
         if (offer.restarting() && running.program() == null && events.isEmpty()) {
           // The attempt would not be adopted, so the restart is not confirmed.
           return Decision.none();
@@ -59,16 +59,5 @@ record OfferReplies(
             })
         .thenReply(
             command.replyTo()::tell, after -> TaskDescriptions.accepted(task, after, memory));
-  }
-
-  List<TaskEvent> declared(TaskState.Running running, String token, boolean restarting) {
-    List<TaskEvent> events = ports.adoptionRules().declared(running, token, restarting);
-    if (events.isEmpty()
-        || running.program() != null
-        || ports.adoption().allowed().getAsBoolean()) {
-      return events;
-    }
-    alarms.gateClosed();
-    return List.of();
   }
 }

@@ -1,7 +1,5 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.event.Feature;
-import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
 import java.util.HashMap;
@@ -33,7 +31,7 @@ final class PredecessorClient {
         return pollJob(waiting, predecessor, Objects.requireNonNull(options.afterJob()));
       }
       CompletableFuture<TaskReply> reply = asked.get(predecessor);
-      if (reply != null && (!reply.isDone() || awaitsUpgrade(reply))) {
+      if (reply != null && !reply.isDone()) {
         continue;
       }
       asked.remove(predecessor);
@@ -47,14 +45,6 @@ final class PredecessorClient {
       ask(predecessor);
     }
     return Optional.empty();
-  }
-
-  /** A node before version 0.3.0 would take a list of outputs for a file. */
-  private boolean awaitsUpgrade(CompletableFuture<TaskReply> reply) {
-    return !reply.isCompletedExceptionally()
-        && reply.join() instanceof TaskReply.Description task
-        && ListedFiles.hasList(task.outputs())
-        && !ports.fleet().allows(Feature.FAILURE_CODES);
   }
 
   private Optional<TaskEvent> pollJob(TaskState.Waiting waiting, TaskId predecessor, String name) {

@@ -5,7 +5,6 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
@@ -339,7 +338,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           awaiting.inform(() -> described(state));
         }
         if (progress.token() != null && state instanceof TaskState.Running running) {
-          return Decision.persistAll(offers().declared(running, progress.token(), false));
+          return Decision.persistAll(
+              ports.adoptionRules().declared(running, progress.token(), false));
         }
       }
       case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);
@@ -357,7 +357,16 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private List<TaskEvent> stored(RunnerReport report, List<TaskEvent> events) {
-    return content.encrypted(report, ReportedUsage.added(events, report, ports.fleet()));
+    var usage = report.usage();
+    return content.encrypted(
+        report,
+        events.stream()
+            .map(
+                event ->
+                    usage != null && event instanceof TaskEvent.Measured end
+                        ? end.with(usage)
+                        : event)
+            .toList());
   }
 
   private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {
@@ -412,11 +421,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       return Decision.none();
     }
     queue.track(TaskDecisions.fold(before, events));
-    List<TaskEvent> stored =
-        ports.fleet().allows(Feature.FAILURE_CODES)
-            ? events
-            : events.stream().map(EventCodes::without).toList();
-    return Decision.<TaskEvent, TaskState>persistAll(stored)
+    return Decision.<TaskEvent, TaskState>persistAll(events)
         .thenRun(ports.observer().writing(task))
         .thenRun(after -> entered(before, after));
   }
@@ -477,7 +482,6 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         origin = current.order().cause();
         if (memory.attempt() != current.attempt()) {
           memory = new AttemptProgress(current.attempt(), ports.nanos().getAsLong());
-          ReportedUsage.expect(current, ports.fleet());
         }
         leases.acquire(current, memory, origin);
         alarms.attempting();

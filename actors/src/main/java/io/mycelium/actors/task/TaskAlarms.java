@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** The triggers of a task: its timers, and changes of the fleet while it waits for a node. */
 final class TaskAlarms {
   private static final Duration MAX_TIMER = Duration.ofDays(1);
-  private static final Duration GATE_CHECK = Duration.ofMillis(500);
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(1);
 
   /** A caller reads a task right after its end, which would otherwise recover the entity. */
@@ -20,14 +19,12 @@ final class TaskAlarms {
   private static final String TICK_TIMER = "tick";
   private static final String LIMIT_TIMER = "limit";
   private static final String LEASE_TIMER = "lease";
-  private static final String GATE_TIMER = "gate";
   private static final String IDLE_TIMER = "idle";
 
   private final ActorRef<TaskCommand> self;
   private final TimerScheduler<TaskCommand> timers;
   private final TaskPorts ports;
   private long notBeforeNanos;
-  private boolean metClosedGate;
   private FleetViews.@Nullable Subscription view;
 
   TaskAlarms(
@@ -100,14 +97,6 @@ final class TaskAlarms {
     attempting();
     timers.cancel(LIMIT_TIMER);
     self.tell(new TaskCommand.Tick());
-  }
-
-  /** The version gate is closed until its first check has ended, so one tick comes early. */
-  void gateClosed() {
-    if (!metClosedGate) {
-      metClosedGate = true;
-      timers.startSingleTimer(GATE_TIMER, new TaskCommand.Tick(), GATE_CHECK);
-    }
   }
 
   /** A replaceable lease was lost. */

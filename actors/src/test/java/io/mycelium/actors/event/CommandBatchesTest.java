@@ -51,7 +51,7 @@ class CommandBatchesTest {
   void store_decidesWaitingWritesInOrder_andShowsNoneBeforeItIsStored() {
     TestProbe<KeyValueReply> replies = ACTORS.createTestProbe();
     ActorRef<KeyValueCommand> store =
-        ACTORS.spawn(KeyValueActor.create("c", InstantSource.system(), () -> 0, () -> true));
+        ACTORS.spawn(KeyValueActor.create("c", InstantSource.system(), () -> 0));
     store.tell(put(0, replies));
     var _ = writes.next();
     List.of(

@@ -78,8 +78,7 @@ class ComponentActorTest {
                       (lease, reason) -> lost.add(lease.task() + "/" + lease.attempt()),
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      nanos::get,
-                      () -> true),
+                      nanos::get),
                   shard.getRef()));
 
   @AfterAll

@@ -84,8 +84,7 @@ class DeferringTest {
                       (lease, reason) -> {},
                       new Drains(),
                       () -> Instant.ofEpochMilli(millis.get()),
-                      nanos::get,
-                      () -> true),
+                      nanos::get),
                   shard.getRef()));
 
   @AfterAll

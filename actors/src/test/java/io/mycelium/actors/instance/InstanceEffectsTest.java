@@ -33,8 +33,7 @@ class InstanceEffectsTest {
               (lease, reason) -> {},
               new Drains(),
               InstantSource.fixed(Instant.EPOCH),
-              () -> 0,
-              () -> true),
+              () -> 0),
           TestInbox.<AgentReport>create().getRef(),
           () -> 1,
           new Deferring(() -> 0, () -> 0));

@@ -61,8 +61,7 @@ class ListedTest {
                       (lease, reason) -> {},
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      () -> 0,
-                      () -> true),
+                      () -> 0),
                   shard.getRef()));
 
   @AfterAll

@@ -49,8 +49,6 @@ final class LiveInstance {
   final FakeReleases releases = new FakeReleases();
   final List<String> lost = new CopyOnWriteArrayList<>();
 
-  volatile boolean sharing = true;
-
   private final AtomicLong nanos = new AtomicLong();
   final TestProbe<LeaseReply> replies;
   final TestProbe<RunnerCommand> runner;
@@ -83,8 +81,7 @@ final class LiveInstance {
                     (lease, reason) -> lost.add(lease.task() + ": " + reason),
                     new Drains(),
                     () -> Instant.ofEpochMilli(nanos.get() / 1_000_000),
-                    nanos::get,
-                    () -> sharing),
+                    nanos::get),
                 shard.getRef()));
     entity.clear();
     tell(new ComponentCommand.Registered(1));

@@ -82,8 +82,7 @@ class PreheatingTest {
                       (lease, reason) -> {},
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      () -> 0,
-                      () -> true),
+                      () -> 0),
                   shard.getRef()));
 
   @AfterAll

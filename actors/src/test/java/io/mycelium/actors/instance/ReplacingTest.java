@@ -100,8 +100,7 @@ class ReplacingTest {
                       },
                       new Drains(),
                       InstantSource.fixed(Instant.EPOCH),
-                      nanos::get,
-                      () -> true),
+                      nanos::get),
                   shard.getRef()));
     }
 

@@ -84,15 +84,6 @@ class SharedLeasesTest {
   }
 
   @Test
-  void items_whileANodeIsOlder_areRecordedSingly() {
-    instance.sharing = false;
-
-    runItems(3);
-
-    assertThat(stored).hasSize(6).allMatch(event -> event.contains(" job.a."));
-  }
-
-  @Test
   void item_afterAPause_isRecordedSingly() {
     instance.passes(SharedLeases.MAX_GAP.plusMillis(1));
 

@@ -33,7 +33,7 @@ final class ForgottenKeysTest {
   }
 
   private KeyValueReply put(String key, long expected) {
-    return apply(KeyValueDecisions.put(state, key, VALUE, expected, true));
+    return apply(KeyValueDecisions.put(state, key, VALUE, expected));
   }
 
   private void delete(String key) {
@@ -86,12 +86,9 @@ final class ForgottenKeysTest {
   }
 
   @Test
-  void store_withAnOlderNode_forgetsNothing_andKeepsTheFormOfItsSnapshot() {
+  void snapshot_hasWhatWasForgotten() {
     delete("k0000");
 
-    assertThat(apply(KeyValueDecisions.put(state, "new", VALUE, 0, false)).toString())
-        .contains("version 0.3.0");
-    assertThat(KeyValueState.CODEC.encode(state).version()).isEqualTo(2);
     put("new", 0);
     Payload snapshot = KeyValueState.CODEC.encode(state);
     assertThat(snapshot.version()).isEqualTo(3);

@@ -31,23 +31,23 @@ class KeyValueDecisionsTest {
   @Test
   void put_atTheExpectedVersion_raisesIt() {
     KeyValueState state =
-        apply(KeyValueState.EMPTY, KeyValueDecisions.put(KeyValueState.EMPTY, "a", VALUE, 0, true));
+        apply(KeyValueState.EMPTY, KeyValueDecisions.put(KeyValueState.EMPTY, "a", VALUE, 0));
 
-    assertThat(KeyValueDecisions.put(state, "a", VALUE, 1, true).reply())
+    assertThat(KeyValueDecisions.put(state, "a", VALUE, 1).reply())
         .isEqualTo(new KeyValueReply.Written(2));
-    assertThat(KeyValueDecisions.put(state, "a", VALUE, 0, true))
+    assertThat(KeyValueDecisions.put(state, "a", VALUE, 0))
         .isEqualTo(new Outcome(List.of(), new KeyValueReply.Conflict(1)));
   }
 
   @Test
   void delete_keepsTheVersionForTheNextPut() {
     KeyValueState put =
-        apply(KeyValueState.EMPTY, KeyValueDecisions.put(KeyValueState.EMPTY, "a", VALUE, 0, true));
+        apply(KeyValueState.EMPTY, KeyValueDecisions.put(KeyValueState.EMPTY, "a", VALUE, 0));
     KeyValueState deleted = apply(put, KeyValueDecisions.delete(put, "a", 1));
 
     assertThat(deleted.entry("a").orElseThrow().deleted()).isTrue();
     assertThat(KeyValueDecisions.delete(deleted, "a", 2).events()).isEmpty();
-    assertThat(KeyValueDecisions.put(deleted, "a", VALUE, 2, true).reply())
+    assertThat(KeyValueDecisions.put(deleted, "a", VALUE, 2).reply())
         .isEqualTo(new KeyValueReply.Written(3));
   }
 
@@ -78,18 +78,18 @@ class KeyValueDecisionsTest {
   @Test
   void put_overALimit_namesTheValueAndTheLimit() {
     byte[] large = new byte[KeyValueStore.MAX_VALUE_BYTES + 1];
-    assertThat(KeyValueDecisions.put(KeyValueState.EMPTY, "a", large, 0, true).reply())
+    assertThat(KeyValueDecisions.put(KeyValueState.EMPTY, "a", large, 0).reply())
         .isEqualTo(new KeyValueReply.Refused("value has 32769 bytes, allowed are 32768"));
-    assertThat(KeyValueDecisions.put(KeyValueState.EMPTY, "", VALUE, 0, true).reply())
+    assertThat(KeyValueDecisions.put(KeyValueState.EMPTY, "", VALUE, 0).reply())
         .isEqualTo(new KeyValueReply.Refused("key has 0 characters, allowed are 1 to 256"));
 
     KeyValueState full = KeyValueState.EMPTY;
     for (int i = 0; i < KeyValueStore.MAX_KEYS; i++) {
       full = full.after(new KeyValueEvent.Put("k" + i, VALUE, 1));
     }
-    assertThat(KeyValueDecisions.put(full, "one-more", VALUE, 0, true).reply())
+    assertThat(KeyValueDecisions.put(full, "one-more", VALUE, 0).reply())
         .isInstanceOf(KeyValueReply.Refused.class);
-    assertThat(KeyValueDecisions.put(full, "k7", VALUE, 1, true).events()).hasSize(1);
+    assertThat(KeyValueDecisions.put(full, "k7", VALUE, 1).events()).hasSize(1);
   }
 
   @Test
@@ -126,7 +126,7 @@ class KeyValueDecisionsTest {
       Outcome outcome =
           random.nextInt(3) == 0
               ? KeyValueDecisions.delete(state, key, expected)
-              : KeyValueDecisions.put(state, key, new byte[] {(byte) i}, expected, true);
+              : KeyValueDecisions.put(state, key, new byte[] {(byte) i}, expected);
       assertThat(outcome.reply() instanceof KeyValueReply.Conflict).isEqualTo(expected != version);
       state = apply(state, outcome);
       if (random.nextInt(4) == 0) {

@@ -52,7 +52,7 @@ final class AdoptionTest {
   private final RecordingEntities instances = new RecordingEntities();
   private final TestInbox<RunnerCommand> runner = TestInbox.create();
   private volatile long memberStart;
-  private volatile boolean gateOpen = true;
+  private volatile boolean declares = true;
   private volatile boolean removed;
   private volatile boolean isMember;
   private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
@@ -73,7 +73,6 @@ final class AdoptionTest {
                   TaskKeys.NONE,
                   AwaitedJobs.NONE,
                   new AdoptionPorts(
-                      () -> gateOpen,
                       Optional::empty,
                       () -> Duration.ofSeconds(seconds.get() - memberStart),
                       _ -> removed,
@@ -89,7 +88,9 @@ final class AdoptionTest {
     task.clear();
     task.<TaskReply>runCommand(to -> new TaskCommand.Submit(body, CAUSE, to));
     grant(1);
-    report(new RunnerReport.Progress(TASK, 1, 0, "", "", false, null, 0, TOKEN, false));
+    report(
+        new RunnerReport.Progress(
+            TASK, 1, 0, "", "", false, null, 0, declares ? TOKEN : null, false));
     fleet.set(Tasks.fleet(List.of(Tasks.facts(Tasks.node(2))), SEARCH));
     seconds.addAndGet(forSeconds);
   }
@@ -310,21 +311,8 @@ final class AdoptionTest {
   }
 
   @Test
-  void restart_behindAClosedGate_isNotConfirmed() {
-    gateOpen = false;
-    run(Tasks.reading(), 40);
-    TestInbox<TaskReply> node = TestInbox.create();
-
-    task.runCommand(
-        new TaskCommand.Offer(
-            OWN, new AttemptOffer(TASK, 1, TOKEN, 1, Duration.ZERO, true), node.getRef()));
-
-    assertThat(node.getAllReceived()).isEmpty();
-  }
-
-  @Test
-  void attempt_behindAClosedGate_isLostAtOnce() {
-    gateOpen = false;
+  void attempt_thatHasNotDeclaredItself_isLostAtOnce() {
+    declares = false;
     pauseAfter(60);
     assertLostAfter(0, 1);
   }
@@ -367,7 +355,7 @@ final class AdoptionTest {
   @CsvSource({"false, 0, 0", "true, 0, 1", "false, 120, 1"})
   void attempt_thatIsNotAdoptable_countsUnlessItsWorkerHadNoMembers(
       boolean onMember, long uptime, int counted) {
-    gateOpen = false;
+    declares = false;
     isMember = onMember;
     run(Tasks.reading(), 600);
     memberStart = seconds.get() - uptime;
@@ -400,7 +388,7 @@ final class AdoptionTest {
 
   @Test
   void holdOfOnCutOff_followsAnUncountedLoss() {
-    gateOpen = false;
+    declares = false;
     run(continuing(), 5);
     memberStart = seconds.get();
     endNode(1, false);
@@ -412,10 +400,8 @@ final class AdoptionTest {
 
   @Test
   void offer_withAMalformedToken_isNotStored() {
-    gateOpen = false;
+    declares = false;
     run(Tasks.reading(), 5);
-    gateOpen = true;
-
     assertThat(keeps(OWN, "a".repeat(65), 1, true)).isFalse();
     assertThat(((TaskState.Running) after(0)).program()).isNull();
   }

@@ -24,8 +24,6 @@ import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first attempt runs, and the second is about to. */
 class EarlierAttemptsTest {
@@ -98,19 +96,16 @@ class EarlierAttemptsTest {
     assertThat(runsAfterAGrant()).isTrue();
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, 3, trapped", "false, 1, operation-failed"})
-  void code_isStoredOnlyIfEveryNodeReadsIt(boolean readsCodes, int version, String code) {
-    fleet.readsCodes = readsCodes;
+  @Test
+  void code_isStored() {
     RunnerReport failed = new RunnerReport.Failed(TASK, 1, "other words", null, false, "trapped");
 
-    Envelope stored = task.runCommand(new TaskCommand.FromRunner(failed)).event();
+    task.runCommand(new TaskCommand.FromRunner(failed));
     task.restart();
 
-    assertThat(stored.payload().version()).isEqualTo(version);
     TaskReply reply = task.<TaskReply>runCommand(TaskCommand.Describe::new).reply();
     assertThat(TaskFailure.of((TaskReply.Description) reply))
-        .contains(new TaskFailure(code, "other words"));
+        .contains(new TaskFailure("trapped", "other words"));
   }
 
   @Test

@@ -130,7 +130,6 @@ class EndedTaskTest {
 
   @Test
   void usage_isInTheOutcome_survivesARecovery_andEndsWithTheNextAttempt() {
-    fleet.readsCodes = true;
     run();
 
     assertThat(task.runCommand(measuredFailure()).events()).hasSize(1);
@@ -143,8 +142,7 @@ class EndedTaskTest {
 
   @ParameterizedTest
   @EnumSource
-  void hiddenInput_evenBesideAnOlderNode_isStoredWithTheSuccess(HiddenInput hiddenInput) {
-    fleet.readsCodes = false;
+  void hiddenInput_isStoredWithTheSuccess(HiddenInput hiddenInput) {
     run();
 
     var success = new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[0], null, null, hiddenInput);
@@ -165,18 +163,6 @@ class EndedTaskTest {
     assertThat(instances.messages(KeyValueCommand.Put.class))
         .map(put -> put.key() + " " + put.expectedVersion())
         .containsExactly("text-search 0", "text-search 0");
-  }
-
-  @Test
-  void usage_besideAnOlderNode_isNotStored() {
-    fleet.readsCodes = false;
-    run();
-
-    var success = new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[0], null, Tasks.USAGE, null);
-
-    assertThat(task.runCommand(new TaskCommand.FromRunner(success)).events())
-        .map(event -> event.payload().version())
-        .containsExactly(1);
   }
 
   @Test

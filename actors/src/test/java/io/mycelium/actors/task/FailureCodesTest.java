@@ -62,7 +62,8 @@ class FailureCodesTest {
     assertThat(overdue.getLast()).hasFieldOrPropertyWithValue("code", "time-limit");
     assertThat(unloadable.getLast()).hasFieldOrPropertyWithValue("code", "load-failed");
     for (List<TaskEvent> events : List.of(overdue, unloadable)) {
-      assertThat(code(events.stream().map(EventCodes::without).toList())).isEqualTo(code(events));
+      assertThat(code(events.stream().map(FailureCodesTest::withoutCode).toList()))
+          .isEqualTo(code(events));
     }
   }
 
@@ -78,7 +79,7 @@ class FailureCodesTest {
 
     for (TaskEvent event : events) {
       assertThat(event).hasFieldOrPropertyWithValue("givenUp", true);
-      assertThat(EventCodes.givesUp(EventCodes.without(event))).isTrue();
+      assertThat(EventCodes.givesUp(withoutCode(event))).isTrue();
     }
     assertThat(EventCodes.givesUp(new TaskEvent.Cancelled(1, "other words", null, true))).isTrue();
     assertThat(EventCodes.givesUp(reported("boom", "time-limit").getFirst())).isFalse();
@@ -94,5 +95,20 @@ class FailureCodesTest {
     assertThat(new TaskReply.Refused(TASK, reason, text, false).lacksReleaseOf(body)).isFalse();
     assertThat(new TaskReply.Refused(TASK, reason, text).lacksReleaseOf(body)).isTrue();
     assertThat(new TaskReply.Refused(TASK, reason, "other").lacksReleaseOf(body)).isFalse();
+  }
+
+  /** The event as 0.4.0 and older versions may have stored it. */
+  private static TaskEvent withoutCode(TaskEvent event) {
+    return switch (event) {
+      case TaskEvent.AttemptLost lost ->
+          new TaskEvent.AttemptLost(lost.attempt(), lost.reason(), lost.orderly());
+      case TaskEvent.AttemptFailed failed ->
+          new TaskEvent.AttemptFailed(
+              failed.attempt(), failed.reason(), failed.retry(), failed.backoff());
+      case TaskEvent.Failed end -> new TaskEvent.Failed(end.attempt(), end.reason(), end.files());
+      case TaskEvent.Cancelled end ->
+          new TaskEvent.Cancelled(end.attempt(), end.reason(), end.files());
+      default -> event;
+    };
   }
 }

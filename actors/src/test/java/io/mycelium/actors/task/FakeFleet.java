@@ -1,6 +1,5 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.api.NodeId;
@@ -16,7 +15,6 @@ final class FakeFleet implements FleetViews {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile FleetView view;
   final CompletableFuture<Map<NodeId, Long>> holders = new CompletableFuture<>();
-  volatile boolean readsCodes;
 
   FakeFleet(FleetView view) {
     this.view = view;
@@ -35,11 +33,6 @@ final class FakeFleet implements FleetViews {
   @Override
   public CompletionStage<Map<NodeId, Long>> holders(List<StoredFile> files) {
     return holders;
-  }
-
-  @Override
-  public boolean allows(Feature feature) {
-    return readsCodes;
   }
 
   @Override

@@ -108,9 +108,6 @@ class TaskEventsTest {
     assertThat(events)
         .map(event -> TaskActor.EVENTS.encode(event).version())
         .containsExactly(3, 2, 3, 3);
-    assertThat(events)
-        .map(event -> TaskActor.EVENTS.encode(EventCodes.without(event)).version())
-        .containsExactly(2, 1, 2, 1);
   }
 
   @Test

@@ -12,13 +12,13 @@ public final class TaskOption<T> {
   private final String name;
   private final OptionType<T> type;
   private final Stored<T> stored;
-  private final Feature feature;
   private String flag = "";
   private String label = "";
   private String help = "";
   private String example = "";
   private String limit;
   private boolean fact;
+  private @Nullable Feature feature;
 
   /** The field that stores an option. */
   @FunctionalInterface
@@ -27,9 +27,8 @@ public final class TaskOption<T> {
     @Nullable T in(Work work);
   }
 
-  TaskOption(String name, Feature feature, OptionType<T> type, Stored<T> stored) {
+  TaskOption(String name, OptionType<T> type, Stored<T> stored) {
     this.name = name;
-    this.feature = feature;
     this.type = type;
     this.stored = stored;
     this.limit = type.limit();
@@ -55,6 +54,12 @@ public final class TaskOption<T> {
     return this;
   }
 
+  /** Holds the option back while a node of the previous version can't read it. */
+  TaskOption<T> withFeature(Feature feature) {
+    this.feature = feature;
+    return this;
+  }
+
   /** Shows the option among the facts of a task, under its name. */
   TaskOption<T> withFact() {
     this.fact = true;
@@ -70,9 +75,11 @@ public final class TaskOption<T> {
     return type;
   }
 
-  /** The feature that every node needs to read the option. */
-  public Feature feature() {
-    return feature;
+  /**
+   * The feature that every node needs to read the option; empty if the previous version reads it.
+   */
+  public Optional<Feature> feature() {
+    return Optional.ofNullable(feature);
   }
 
   /** The option's flag; empty if it has none. */

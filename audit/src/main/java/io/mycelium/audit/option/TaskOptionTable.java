@@ -38,37 +38,32 @@ public final class TaskOptionTable {
   private static final List<TaskOption<?>> ALL = new ArrayList<>();
 
   static final TaskOption<NodeId> NODE =
-      option("node", Feature.BASICS, new OneNode(), work -> work.requirements().node())
+      option("node", new OneNode(), work -> work.requirements().node())
           .withFlag("--on", "NODE")
           .withHelp("The node that must run the task.", "node-1");
 
   static final TaskOption<String> ZONE =
-      option("zone", Feature.BASICS, new Text(), work -> work.requirements().zone())
+      option("zone", new Text(), work -> work.requirements().zone())
           .withHelp("The zone that must run the task.", "east");
 
   static final TaskOption<List<NodeId>> NOT_ON =
-      option("not-on", Feature.BASICS, new Nodes(), work -> work.requirements().notOn())
+      option("not-on", new Nodes(), work -> work.requirements().notOn())
           .withFlag("--not-on", "NODE")
           .withHelp("Nodes that must not run the task.", "node-2")
           .withLimit(Work.Requirements.MAX_NOT_ON, "nodes");
 
   static final TaskOption<List<String>> REQUIRES =
-      option("requires", Feature.BASICS, new Names(), work -> work.requirements().capabilities())
+      option("requires", new Names(), work -> work.requirements().capabilities())
           .withFlag("--requires", "CAPABILITY")
           .withHelp("Capabilities that the node must have; 'describe node' lists them.", "sandbox");
 
   static final TaskOption<Long> MEMORY =
-      option(
-              "memory-bytes",
-              Feature.BASICS,
-              new ByteCount(),
-              work -> work.requirements().memoryBytes())
+      option("memory-bytes", new ByteCount(), work -> work.requirements().memoryBytes())
           .withHelp("The free memory to have beyond what the component declares.", "1000000");
 
   static final TaskOption<Duration> TIME_LIMIT =
       option(
               "time-limit",
-              Feature.BASICS,
               new AnyPeriod(),
               work -> work.timeLimit().equals(Work.MAX_TIME_LIMIT) ? null : work.timeLimit())
           .withFlag("--time-limit", "DURATION")
@@ -79,7 +74,6 @@ public final class TaskOptionTable {
   static final TaskOption<Duration> ON_CUT_OFF =
       option(
               "on-cut-off",
-              Feature.BASICS,
               new AnyPeriod(),
               work -> work.onCutOff() instanceof OnCutOff.Continue(var ttl) ? ttl : null)
           .withHelp("How long an attempt continues when its node is cut off.", "10min");
@@ -88,17 +82,12 @@ public final class TaskOptionTable {
   public static final TaskOption<Duration> OFFLINE =
       option(
               "offline",
-              Feature.SCHEDULING_OPTIONS,
               new PeriodWithin(Duration.ofSeconds(30), Duration.ofDays(365)),
               work -> work.onCutOff() instanceof OnCutOff.Offline(var limit) ? limit : null)
           .withHelp("How long a worker runs the task without a link.", "12h");
 
   static final TaskOption<Integer> RETRIES =
-      option(
-              "retries",
-              Feature.SCHEDULING_OPTIONS,
-              new WholeNumber(0, 100),
-              work -> work.options().retries())
+      option("retries", new WholeNumber(0, 100), work -> work.options().retries())
           .withFlag("--retries", "N")
           .withHelp("Repeats a failed operation up to N times, after 1 s, 2 s, 4 s and so on.", "2")
           .withFact();
@@ -106,7 +95,6 @@ public final class TaskOptionTable {
   static final TaskOption<Integer> PRIORITY =
       option(
               "priority",
-              Feature.SCHEDULING_OPTIONS,
               new WholeNumber(-Scheduling.MAX_PRIORITY, Scheduling.MAX_PRIORITY),
               work -> work.options().priority())
           .withFlag("--priority", "N")
@@ -115,13 +103,13 @@ public final class TaskOptionTable {
           .withFact();
 
   public static final TaskOption<Instant> AT =
-      option("at", Feature.SCHEDULING_OPTIONS, new Time(), work -> work.options().at())
+      option("at", new Time(), work -> work.options().at())
           .withFlag("--at", "TIME")
           .withHelp("The earliest start: " + Time.FLAG_FORMS + ".", "2027-01-01T03:00:00Z")
           .withFact();
 
   static final TaskOption<List<TaskId>> AFTER =
-      option("after", Feature.SCHEDULING_OPTIONS, new Tasks(), work -> work.options().after())
+      option("after", new Tasks(), work -> work.options().after())
           .withFlag("--after", "TASK")
           .withHelp(
               "Tasks that must succeed first. Their output files become inputs; those of several tasks are named TASK/FILE.",
@@ -130,34 +118,26 @@ public final class TaskOptionTable {
           .withFact();
 
   static final TaskOption<Integer> CPUS =
-      option(
-              "cpus",
-              Feature.SCHEDULING_OPTIONS,
-              new Processors(),
-              work -> work.options().milliCpus())
+      option("cpus", new Processors(), work -> work.options().milliCpus())
           .withFlag("--cpus", "N")
           .withHelp("The processors to reserve on the node, such as 2 or 0.5.", "0.5")
           .withFact();
 
   static final TaskOption<List<String>> WHERE =
-      option("where", Feature.SCHEDULING_OPTIONS, new NodeLabels(), work -> work.options().where())
+      option("where", new NodeLabels(), work -> work.options().where())
           .withFlag("--where", "KEY=VALUE")
           .withHelp("Labels that the node must have; 'describe node' lists them.", "disk=ssd")
           .withLimit(Labels.MAX_LABELS, "labels")
           .withFact();
 
   static final TaskOption<Integer> BATCH =
-      option(
-              "batch",
-              Feature.BATCHES,
-              new WholeNumber(1, Scheduling.MAX_BATCH),
-              work -> work.options().batch())
+      option("batch", new WholeNumber(1, Scheduling.MAX_BATCH), work -> work.options().batch())
           .withFlag("--batch", "N")
           .withHelp("For a job of short programs: runs N items in one task and one sandbox.", "100")
           .withFact();
 
   public static final TaskOption<String> AFTER_JOB =
-      option("after-job", Feature.AFTER_JOB, new Job(), work -> work.options().afterJob())
+      option("after-job", new Job(), work -> work.options().afterJob())
           .withFlag("--after-job", "JOB")
           .withHelp(
               "A job that must succeed first. The outputs of its items become inputs, named ITEM/FILE.",
@@ -165,7 +145,7 @@ public final class TaskOptionTable {
           .withFact();
 
   public static final TaskOption<Boolean> REUSE =
-      option("reuse", Feature.REUSE, new Flag(), work -> work.options().reuse())
+      option("reuse", new Flag(), work -> work.options().reuse())
           .withFlag("--reuse", "")
           .withHelp(
               "Takes the result of an earlier task with equal release, operation, arguments, settings and input files.",
@@ -174,7 +154,6 @@ public final class TaskOptionTable {
   static final TaskOption<Duration> LOST_AFTER =
       option(
               "lost-after",
-              Feature.ADOPTION,
               new PeriodWithin(Duration.ZERO, LostAfter.MAX),
               work -> work.options().lostAfter())
           .withFlag("--lost-after", "DURATION")
@@ -184,11 +163,8 @@ public final class TaskOptionTable {
           .withFact();
 
   static final TaskOption<Boolean> ALLOW_KILLED =
-      option(
-              "allow-killed",
-              Feature.ALLOWED_KILLS,
-              new Flag(),
-              work -> work.options().allowKilled())
+      option("allow-killed", new Flag(), work -> work.options().allowKilled())
+          .withFeature(Feature.ALLOWED_KILLS)
           .withFlag("--allow-killed", "")
           .withHelp(
               "Accepts the result of a program whose leftover processes, such as a server, had to be killed.",
@@ -199,8 +175,8 @@ public final class TaskOptionTable {
   private TaskOptionTable() {}
 
   private static <T> TaskOption<T> option(
-      String name, Feature feature, OptionType<T> type, TaskOption.Stored<T> stored) {
-    TaskOption<T> option = new TaskOption<>(name, feature, type, stored);
+      String name, OptionType<T> type, TaskOption.Stored<T> stored) {
+    TaskOption<T> option = new TaskOption<>(name, type, stored);
     ALL.add(option);
     return option;
   }

@@ -16,7 +16,7 @@ final class GateAnswer {
   /** How long a pass stands for callers that wait. A refusal is always checked again. */
   static final Duration PASS_HOLDS = Duration.ofSeconds(5);
 
-  /** How often callers that can't wait cause a check. */
+  /** How often an open gate is checked in the background. */
   static final Duration RENEW_AFTER = Duration.ofMinutes(1);
 
   private final Supplier<Optional<Outcome.Refused>> check;
@@ -46,17 +46,17 @@ final class GateAnswer {
         // An outage says nothing about versions, so the earlier answer stands.
         boolean known = last.isEmpty() || last.get().reason() != Outcome.Reason.UNAVAILABLE;
         open = known ? last.isEmpty() : open;
-        renewalNanos.set(now + (known || open ? RENEW_AFTER : PASS_HOLDS).toNanos());
+        renewalNanos.set(now + RENEW_AFTER.toNanos());
       }
       return last;
     }
   }
 
-  /** The last known answer, which is renewed in the background; false before the first. */
+  /** Whether the last check passed. A pass is renewed in the background. */
   boolean isOpen(Executor background) {
     long now = nanos.getAsLong();
     long due = renewalNanos.get();
-    if (now - due >= 0 && renewalNanos.compareAndSet(due, now + RENEW_AFTER.toNanos())) {
+    if (open && now - due >= 0 && renewalNanos.compareAndSet(due, now + RENEW_AFTER.toNanos())) {
       background.execute(this::refusal);
     }
     return open;

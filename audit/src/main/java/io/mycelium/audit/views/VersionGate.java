@@ -14,17 +14,15 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.persistence.JournalUnavailableException;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Refuses a command that would write data which some node can't read, until every node that is not
@@ -35,26 +33,23 @@ import java.util.function.Supplier;
  */
 public final class VersionGate {
   /** The version of the nodes that record none. */
-  public static final Version FIRST = Feature.BASICS.since();
+  public static final Version FIRST = Version.parse("0.1.0");
 
-  /** The feature that each version of the component API is. */
+  /** The newest component API that the previous minor version has. */
+  static final Version PREVIOUS_API = Version.parse("0.1.3");
+
+  /** The feature that each later version of the component API is. */
   static final Map<Version, Feature> APIS =
-      Map.of(
-          Version.parse("0.1.0"), Feature.BASICS,
-          Version.parse("0.1.1"), Feature.COMPONENT_API_0_1_1,
-          Version.parse("0.1.2"), Feature.COMPONENT_API_0_1_2,
-          Version.parse("0.1.3"), Feature.COMPONENT_API_0_1_3,
-          Version.parse("0.1.4"), Feature.COMPONENT_API_0_1_4);
+      Map.of(Version.parse("0.1.4"), Feature.COMPONENT_API_0_1_4);
 
   private static final Comparator<Feature> OLDEST_FIRST = Comparator.comparing(Feature::since);
 
   private final Supplier<List<Resource>> nodes;
   private final Supplier<NodeNames> names;
   private final Consumer<Version> used;
-  private final Map<Feature, GateAnswer> answers = new EnumMap<>(Feature.class);
 
-  /** Features with the same requirement share one answer. */
-  private record Requirement(Version since, Feature.Scope scope) {}
+  /** The features of one version share an answer. */
+  private final Map<Version, GateAnswer> answers = new ConcurrentHashMap<>();
 
   /**
    * Creates the gate of one fleet.
@@ -71,14 +66,6 @@ public final class VersionGate {
     this.nodes = nodes;
     this.names = names;
     this.used = used;
-    Map<Requirement, GateAnswer> shared = new HashMap<>();
-    for (Feature feature : Feature.values()) {
-      answers.put(
-          feature,
-          shared.computeIfAbsent(
-              new Requirement(feature.since(), feature.scope()),
-              required -> new GateAnswer(() -> check(required), System::nanoTime)));
-    }
   }
 
   /** A gate that has the version of each feature recorded before it lets the feature pass. */
@@ -119,50 +106,35 @@ public final class VersionGate {
     refusal(feature).ifPresent(Outcome::orThrow);
   }
 
-  /** Whether every node has a feature; throws if that can't be found out now. Blocks. */
+  /**
+   * Whether every node has a feature, for work that can do without it. It never guesses: until the
+   * gate is known to be open, it blocks, and throws if the nodes can't be listed. After that it
+   * answers at once, also during an outage, and checks again in the background once a minute.
+   */
   public boolean allows(Feature feature) {
+    if (answer(feature).isOpen(Thread::startVirtualThread)) {
+      return true;
+    }
     Optional<Outcome.Refused> refusal = refusal(feature);
     refusal.filter(why -> why.reason() == Outcome.Reason.UNAVAILABLE).ifPresent(Outcome::orThrow);
     return refusal.isEmpty();
   }
 
-  /**
-   * Whether every node had a feature at the last check; false before the first. Never blocks: calls
-   * start a check in the background once a minute, and a pass counts as a use of the feature.
-   */
-  public boolean isOpen(Feature feature) {
-    return answer(feature).isOpen(Thread::startVirtualThread);
-  }
-
-  /** The refusal for work that must go on during an outage: it blocks only until the gate opens. */
-  public Optional<Outcome.Refused> refusalUnlessOpen(Feature feature) {
-    return isOpen(feature) ? Optional.empty() : refusal(feature);
-  }
-
   private GateAnswer answer(Feature feature) {
-    return Objects.requireNonNull(answers.get(feature));
+    return answers.computeIfAbsent(
+        feature.since(), since -> new GateAnswer(() -> check(since), System::nanoTime));
   }
 
-  private Optional<Outcome.Refused> check(Requirement required) {
-    // No node is older, and a fleet that can't list its nodes must still be able to remove one.
-    if (required.since().equals(FIRST)) {
-      return Optional.empty();
-    }
+  private Optional<Outcome.Refused> check(Version since) {
     try {
-      List<Resource> readers =
-          nodes.get().stream()
-              .filter(
-                  node ->
-                      required.scope() != Feature.Scope.MEMBERS
-                          || !node.text("worker").equals("true"))
-              .toList();
+      List<Resource> readers = nodes.get();
       if (readers.isEmpty()
           || readers.stream().anyMatch(node -> node.text("known-from").equals("gossip"))) {
         return unavailable("the fleet can't list its nodes");
       }
-      Optional<String> older = older(required.since(), readers, names.get());
-      if (older.isEmpty() && required.scope() != Feature.Scope.ALL_NODES_REVERSIBLY) {
-        used.accept(required.since());
+      Optional<String> older = older(since, readers, names.get());
+      if (older.isEmpty()) {
+        used.accept(since);
       }
       return older.map(why -> new Outcome.Refused(Outcome.Reason.CONFLICT, why));
     } catch (UnavailableException | JournalUnavailableException e) {
@@ -176,23 +148,22 @@ public final class VersionGate {
 
   /** The refusal of a release statement. A malformed one is left for the release log to refuse. */
   public Optional<Outcome.Refused> refusal(byte[] statement) {
-    Feature feature;
+    Optional<Feature> feature;
     try {
       feature = featureOf(new SignedStatement(statement).claim());
     } catch (VerificationException | IllegalArgumentException e) {
       return Optional.empty();
     }
-    return refusal("this release statement", feature);
+    return feature.flatMap(needed -> refusal("this release statement", needed));
   }
 
-  private static Feature featureOf(ReleaseStatement statement) {
+  /** The newest feature that a statement uses; empty if the previous version reads it. */
+  private static Optional<Feature> featureOf(ReleaseStatement statement) {
     return switch (statement) {
       case ReleaseStatement.Publish publish ->
-          publish.replaces() == null
-              ? featureOf(ComponentSignatureVerifier.claim(publish.envelope()))
-              : Feature.REPLACED_RELEASES;
-      case ReleaseStatement.Summary _ -> Feature.RELEASE_SUMMARIES;
-      case ReleaseStatement.Delegate _,
+          featureOf(ComponentSignatureVerifier.claim(publish.envelope()));
+      case ReleaseStatement.Summary _,
+          ReleaseStatement.Delegate _,
           ReleaseStatement.Rotate _,
           ReleaseStatement.Bound _,
           ReleaseStatement.Yank _,
@@ -200,36 +171,25 @@ public final class VersionGate {
           ReleaseStatement.RevokeKey _,
           ReleaseStatement.RevokeNode _,
           ReleaseStatement.AppointWitnesses _ ->
-          Feature.BASICS;
+          Optional.empty();
     };
   }
 
-  private static Feature featureOf(Manifest manifest) {
-    boolean plain =
-        manifest.declaration().extras().extension().isEmpty() && manifest.program().isEmpty();
-    Feature form =
-        switch (manifest.layout().cutting()) {
-          case ACROSS_ENTRIES, AT_LARGE_ENTRIES -> plain ? Feature.BASICS : Feature.PROGRAMS;
-          case EACH_ENTRY -> Feature.PACKED_BUNDLES;
-        };
-    return Collections.max(
-        List.of(
-            form,
-            manifest.needsSandbox() ? Feature.SANDBOXED_PROGRAMS : Feature.BASICS,
-            manifest.hasOperationSpecs() ? Feature.OPERATION_SPECS : Feature.BASICS,
-            manifest.volumes().isEmpty() ? Feature.BASICS : Feature.IMAGE_VOLUMES,
-            manifest.runsSteps() ? Feature.STEPS : Feature.BASICS,
-            featureOf(manifest.api())),
-        OLDEST_FIRST);
+  private static Optional<Feature> featureOf(Manifest manifest) {
+    Stream<Feature> volumes =
+        manifest.volumes().isEmpty() ? Stream.empty() : Stream.of(Feature.IMAGE_VOLUMES);
+    return Stream.concat(volumes, featureOf(manifest.api()).stream()).max(OLDEST_FIRST);
   }
 
   /** The oldest API in the range. An unknown API passes, as no upgrade would help. */
-  private static Feature featureOf(VersionRange api) {
+  private static Optional<Feature> featureOf(VersionRange api) {
+    if (api.contains(PREVIOUS_API)) {
+      return Optional.empty();
+    }
     return APIS.entrySet().stream()
         .filter(each -> api.contains(each.getKey()))
         .map(Map.Entry::getValue)
-        .min(OLDEST_FIRST)
-        .orElse(Feature.BASICS);
+        .min(OLDEST_FIRST);
   }
 
   /** Names the nodes below a version, and the remedy; empty if there is none. */

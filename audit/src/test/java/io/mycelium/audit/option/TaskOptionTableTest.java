@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.mycelium.actors.task.body.Work;
-import io.mycelium.fleet.operator.ProgramVersion;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,6 @@ class TaskOptionTableTest {
         assertThat(work(work.options().options())).isEqualTo(work);
       }
       assertThat(option.help()).isNotEmpty();
-      assertThat(option.feature().since()).isLessThanOrEqualTo(ProgramVersion.CURRENT);
     }
   }
 

@@ -36,7 +36,8 @@ final class GateAnswerTest {
   @Test
   void isOpen_isRenewedOncePerPeriod_andOutlastsAnOutage() {
     assertThat(isOpenAfter(Duration.ZERO, OUTAGE)).isFalse();
-    assertThat(isOpenAfter(GateAnswer.PASS_HOLDS, Optional.empty())).isTrue();
+    fleet = Optional.empty();
+    assertThat(answer.refusal()).isEmpty();
     assertThat(isOpenAfter(GateAnswer.RENEW_AFTER, OUTAGE)).isTrue();
     assertThat(isOpenAfter(GateAnswer.RENEW_AFTER.minusNanos(1), OLDER)).isTrue();
     assertThat(isOpenAfter(Duration.ofNanos(1), OLDER)).isFalse();

@@ -1,17 +1,14 @@
 package io.mycelium.audit.views;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Component;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
-import io.mycelium.distribution.bundle.Declaration;
-import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.PreparedBundle;
-import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.SigningKey;
@@ -28,13 +25,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class VersionGateTest {
-  private static final Feature NEW = Feature.JOBS;
+  private static final Feature NEW = Feature.BASELINES;
 
   private final List<Resource> nodes = new ArrayList<>();
   private final VersionGate gate =
@@ -49,23 +45,23 @@ final class VersionGateTest {
 
   @Test
   void refusal_withOlderNodesUpOrLost_namesThemTheirVersionsAndTheRemedy() {
-    has("a", "up", Map.of("version", "0.2.0"));
-    has("b", "up", Map.of("version", "0.1.0"));
+    has("a", "up", Map.of("version", "0.5.0"));
+    has("b", "up", Map.of("version", "0.4.0"));
     has("c", "lost", Map.of());
-    has("d", "lost", Map.of("version", "0.1.5"));
+    has("d", "lost", Map.of("version", "0.4.5"));
 
     assertThat(gate.refusal("a snapshot", NEW))
         .contains(
             new Outcome.Refused(
                 Outcome.Reason.CONFLICT,
-                "a snapshot needs version 0.2.0 on every node, but d (lost) has 0.1.5, node-2 (up)"
-                    + " has 0.1.0, node-3 (lost) counts as 0.1.0; start each with 0.2.0 or"
+                "a snapshot needs version 0.5.0 on every node, but d (lost) has 0.4.5, node-2 (up)"
+                    + " has 0.4.0, node-3 (lost) counts as 0.1.0; start each with 0.5.0 or"
                     + " later. If one is gone for good, run 'mycelium node remove NODE'"));
   }
 
   @Test
   void refusal_recordsOnlyAVersionThatPasses_andRefusesOneThatIsNotRecorded() {
-    has("a", "up", Map.of("version", "0.2.0"));
+    has("a", "up", Map.of("version", "0.4.0"));
     List<Version> used = new ArrayList<>();
     VersionGate failing =
         gate.recording(
@@ -73,7 +69,9 @@ final class VersionGateTest {
               throw new JournalUnavailableException("down");
             });
 
-    assertThat(gate.recording(used::add).refusal(Feature.WEBHOOKS)).isPresent();
+    assertThat(gate.recording(used::add).refusal(NEW)).isPresent();
+    nodes.clear();
+    has("a", "up", Map.of("version", "0.5.0"));
     assertThat(gate.recording(used::add).refusal("a snapshot", NEW)).isEmpty();
     assertThat(used).containsExactly(NEW.since());
     assertThat(failing.refusal("a snapshot", NEW).map(Outcome.Refused::reason))
@@ -81,51 +79,54 @@ final class VersionGateTest {
   }
 
   @Test
-  void olderWorker_holdsBackNoFeatureOfMembers() {
-    has("a", "up", Map.of("version", "0.3.0"));
-    has("b", "up", Map.of("version", "0.2.0", "worker", true));
+  void allows_justAfterAStart_neverTakesACurrentFleetForAnOlderOne() {
+    assertThatThrownBy(() -> gate.allows(NEW)).hasMessageContaining("try again");
 
-    assertThat(gate.allows(Feature.WORKER_DEPARTURES)).isTrue();
-    assertThat(gate.allows(Feature.SEALING)).isFalse();
+    has("a", "up", Map.of("version", "0.5.0"));
+    assertThat(gate.allows(NEW)).isTrue();
+
+    nodes.clear();
+    assertThat(gate.allows(NEW)).as("during an outage").isTrue();
+  }
+
+  @Test
+  void allows_afterTheLastUpgrade_answersAtOnce() {
+    has("a", "up", Map.of("version", "0.4.0", "worker", true));
+    assertThat(gate.allows(NEW)).isFalse();
+
+    nodes.clear();
+    has("a", "up", Map.of("version", "0.5.0", "worker", true));
+    assertThat(gate.allows(NEW)).isTrue();
   }
 
   @Test
   void refusal_whenOnlyRemovedNodesAreOlder_isEmpty() {
     has("a", "up", Map.of("version", "0.10.0"));
-    has("b", "lost", Map.of("version", "0.2.0"));
+    has("b", "lost", Map.of("version", "0.5.0"));
     has("c", "lost", Map.of("removed", true));
 
     assertThat(gate.refusal("a snapshot", NEW)).isEmpty();
   }
 
   @Test
-  void refusal_whenTheListMayLackNodes_holdsBackOnlyWhatIsNew() {
+  void refusal_whenTheListMayLackNodes_asksToTryAgain() {
     assertThat(gate.refusal("a snapshot", NEW)).isPresent();
-    has("a", "up", Map.of("version", "0.2.0", "known-from", "gossip"));
+    has("a", "up", Map.of("version", "0.5.0", "known-from", "gossip"));
 
     assertThat(gate.refusal("a snapshot", NEW).map(Outcome.Refused::reason))
         .contains(Outcome.Reason.UNAVAILABLE);
-    assertThat(gate.refusal(Feature.BASICS)).isEmpty();
   }
 
   @Test
   void refusal_ofABundle_comesOnlyIfAnUpgradeBringsItsApi(@TempDir Path temp) throws IOException {
-    has("b", "up", Map.of("version", "0.1.0"));
+    has("b", "up", Map.of("version", "0.4.0"));
 
-    assertThat(gate.refusal(publication(temp, "^0.1.1")).orElseThrow().message())
-        .contains("needs version 0.2.0", "node-2");
+    assertThat(gate.refusal(publication(temp, "^0.1.4")).orElseThrow().message())
+        .contains("needs version 0.5.0", "node-2");
     assertThat(gate.refusal(publication(temp, "^0.1.0"))).isEmpty();
+    assertThat(gate.refusal(publication(temp, "^0.1.3"))).isEmpty();
     assertThat(gate.refusal(publication(temp, "^7.0.0"))).isEmpty();
     assertThat(gate.refusal(new byte[] {1, 2, 3})).isEmpty();
-  }
-
-  @Test
-  void refusal_ofAProgram_comesOnlyIfAnOperationHasASpec(@TempDir Path temp) throws IOException {
-    has("b", "up", Map.of("version", "0.3.0"));
-
-    assertThat(gate.refusal(publication(temp, 0))).isEmpty();
-    assertThat(gate.refusal(publication(temp, 1 << 20)).orElseThrow().message())
-        .contains("needs version 0.4.0", "node-2");
   }
 
   @Test
@@ -139,25 +140,9 @@ final class VersionGateTest {
 
   @Test
   void apis_haveTheCurrentOne() {
-    assertThat(VersionGate.APIS)
+    assertThat(Component.API_VERSION)
         .as("add the API's version with the program's to VersionGate.APIS")
-        .containsKey(Component.API_VERSION);
-  }
-
-  private static byte[] publication(Path temp, long operationBytes) throws IOException {
-    var spec = new OperationSpec(null, operationBytes, false, List.of());
-    var operations = Map.of("main", new Program.Operation(List.of("sh"), null, spec));
-    Declaration declaration =
-        Declaration.ofProgram(
-            new ComponentId("a"),
-            Version.parse("1.0.0"),
-            "any",
-            0,
-            Map.of("main", ""),
-            new Program(operations, Map.of(), false, Set.of(), Map.of()));
-    return publication(
-        temp,
-        new PreparedBundle(declaration, Map.of("a", Files.writeString(temp.resolve("a"), "a"))));
+        .matches(api -> api.equals(VersionGate.PREVIOUS_API) || VersionGate.APIS.containsKey(api));
   }
 
   private static byte[] publication(Path temp, String api) throws IOException {

@@ -1,13 +1,11 @@
 package io.mycelium.cli.dev;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.image.ImageReleases;
 import io.mycelium.cli.keys.Statements;
 import io.mycelium.cli.publish.LocalKey;
@@ -83,8 +81,7 @@ final class DevFleet {
       List<String> verb =
           new ArrayList<>(
               List.of("release", "publish", file.toString(), "--key", own.file().toString()));
-      if (!builds.isEmpty()
-          && FleetReleases.gate(fleet.client()).refusal(Feature.REPLACED_RELEASES).isEmpty()) {
+      if (!builds.isEmpty()) {
         verb.addAll(List.of("--replaces", builds.getLast().version().toString()));
       }
       run(verb.toArray(String[]::new));

@@ -1,13 +1,11 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
@@ -98,17 +96,12 @@ public final class TokenCommand extends CommandGroup {
     return code;
   }
 
-  /** Only a running fleet can tell that all of its nodes would keep the limits. */
+  /** A token with limits is issued by the running fleet. */
   private static int createLimited(FleetCommand verb, String name, Role role, Limits limits) {
     FleetOptions fleet = verb.fleet;
     ApiClient client =
         file(fleet).isPresent() ? DirectoryAccess.asMachine(fleet.data()) : fleet.client();
-    FleetReleases.gate(client)
-        .refusal(Feature.LIMITED_TOKENS)
-        .ifPresent(
-            refused -> {
-              throw new RefusedException(refused.message());
-            });
+
     String token = create(client, name, role, limits);
     return verb.done(new Resource(name, Map.of("token", token)), token);
   }

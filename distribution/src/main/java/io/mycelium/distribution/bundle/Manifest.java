@@ -77,13 +77,6 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
     return program().map(program -> program.sandbox().volumes()).orElse(List.of());
   }
 
-  /** Whether an operation has its own sources, memory, scratch folder or outputs. */
-  public boolean hasOperationSpecs() {
-    return program().stream()
-        .flatMap(program -> program.operations().values().stream())
-        .anyMatch(operation -> !operation.spec().equals(OperationSpec.NONE));
-  }
-
   /** Turns a folder with the verified entries of a program into its tree; leaves others alone. */
   public void restoreIn(Path folder, long keepFreeBytes) throws IOException {
     Program program = declaration.extras().program();

@@ -48,7 +48,7 @@ public final class FileDownloads implements AutoCloseable {
     this.folder = folder;
     this.random = random;
     this.nanos = nanos;
-    this.early = new FileUploads(folder, folder.root().resolve("downloads"), _ -> {});
+    this.early = new FileUploads(folder, folder.root().resolve("downloads"));
   }
 
   /**

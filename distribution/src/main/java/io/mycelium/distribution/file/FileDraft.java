@@ -72,7 +72,6 @@ final class FileDraft implements AutoCloseable {
   static StoredFile store(
       FileFolder folder, Path file, long sizeBytes, BooleanSupplier mayMove, Progress progress)
       throws IOException {
-    folder.quota().admit(sizeBytes);
     Path path = folder.newDraft();
     boolean isMoved = mayMove.getAsBoolean() && linked(path, file);
     try (FileDraft draft = new FileDraft(folder, path, sizeBytes)) {

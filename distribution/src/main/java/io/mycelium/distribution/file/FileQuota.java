@@ -20,7 +20,6 @@ public final class FileQuota {
   private final FreeSpace freeSpace;
   private final Set<Room> reserved = new HashSet<>();
   private final List<Long> hugeSizes = new ArrayList<>();
-  private volatile Runnable hugeGate = () -> {};
   private long storedBytes;
 
   FileQuota(Path folder, FileLimits limits, FreeSpace freeSpace) {
@@ -53,18 +52,6 @@ public final class FileQuota {
 
   static long blocks(long sizeBytes) {
     return Math.ceilDiv(sizeBytes, BLOCK_BYTES) * BLOCK_BYTES;
-  }
-
-  /** Sets the check for new files above 10 GiB. It may block, and throws its refusal. */
-  public void admitHugeBy(Runnable gate) {
-    hugeGate = gate;
-  }
-
-  /** Refuses a file that is new to the fleet, if some node could not handle its size. */
-  public void admit(long sizeBytes) {
-    if (FileChunks.isHuge(sizeBytes)) {
-      hugeGate.run();
-    }
   }
 
   /** Whether a file of this size, above 10 GiB, is stored or arriving. */

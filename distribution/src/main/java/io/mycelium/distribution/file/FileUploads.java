@@ -16,7 +16,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,17 +29,15 @@ public final class FileUploads {
 
   private final FileFolder folder;
   private final Path uploads;
-  private final LongConsumer admit;
   private final Map<Path, Upload> open = new ConcurrentHashMap<>();
   private volatile Consumer<StoredFile> partArrived = _ -> {};
 
   /** The uploads into this folder. */
   public FileUploads(FileFolder folder) {
-    this(folder, folder.root().resolve("uploads"), folder.quota()::admit);
+    this(folder, folder.root().resolve("uploads"));
   }
 
-  FileUploads(FileFolder folder, Path uploads, LongConsumer admit) {
-    this.admit = admit;
+  FileUploads(FileFolder folder, Path uploads) {
     this.folder = folder;
     this.uploads = uploads;
   }
@@ -199,9 +196,6 @@ public final class FileUploads {
       }
       FileDraft draft = upload.draft;
       if (draft == null) {
-        if (Files.notExists(path)) {
-          admit.accept(file.sizeBytes());
-        }
         Files.createDirectories(uploads);
         draft = new FileDraft(folder, path, file.sizeBytes());
         upload.draft = draft;

@@ -23,10 +23,7 @@ import java.util.stream.Stream;
  * log that it was appended to, so appending to a long log is as cheap as to a short one.
  */
 public final class ReleaseLog {
-  /**
-   * The smallest size limit. Nodes before version 0.3.0 read no log beyond the quotas of this size,
-   * unless they have a larger heap.
-   */
+  /** The smallest size limit. */
   public static final long MIN_BYTES = 64 << 20;
 
   /**
@@ -139,16 +136,6 @@ public final class ReleaseLog {
   }
 
   /**
-   * Whether nodes before version 0.3.0 would stop reading at this statement. If they have read past
-   * {@link #MIN_BYTES} already, only publications count, so that withdrawals stay possible.
-   */
-  public boolean outgrowsOlderNodes(SignedStatement statement) {
-    return append(statement, MIN_BYTES) instanceof Refused refused
-        && refused.reason() == AppendResult.Reason.LOG_FULL
-        && (bytes() <= MIN_BYTES || statement.claim() instanceof ReleaseStatement.Publish);
-  }
-
-  /**
    * Appends a statement of an existing log into a store. Signatures that the store has seen
    * verified are not checked again.
    */
@@ -231,9 +218,6 @@ public final class ReleaseLog {
     return state.history().lastIndex();
   }
 
-  private long bytes() {
-    return state.history().taken().bytes();
-  }
 
   /** The tree head, which identifies the whole log. */
   public TreeHead head() {

@@ -150,14 +150,7 @@ class LogStateTest {
     ReleaseLog reader =
         ReleaseLog.rootedIn(ROOT.publicKeys()).with(log.history().entries().values());
 
-    SignedStatement yank =
-        SignedStatement.sign(
-            new ReleaseStatement.Yank(HELLO, version(0), "broken"), ROOT.id(), PUBLISHER);
-
     assertThat(reader.append(more, ReleaseLog.MIN_BYTES)).isInstanceOf(AppendResult.Refused.class);
-    assertThat(reader.outgrowsOlderNodes(more)).isTrue();
-    assertThat(reader.outgrowsOlderNodes(yank)).isFalse();
-    assertThat(reader.upTo(1).outgrowsOlderNodes(more)).isFalse();
     assertThat(reader.replayed(more, StatementStore.temporary()).release(HELLO, version(1)))
         .isPresent();
   }

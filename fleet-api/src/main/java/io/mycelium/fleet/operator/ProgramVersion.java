@@ -9,6 +9,10 @@ public final class ProgramVersion {
   /** The version that this process runs. */
   public static final Version CURRENT = Version.parse("0.5.0");
 
+  /** The previous minor version, which is the oldest that may run in one fleet with this one. */
+  public static final Version PREVIOUS =
+      new Version(CURRENT.major(), Math.max(0, CURRENT.minor() - 1), 0, "");
+
   private ProgramVersion() {}
 
   /** The answer to {@code --version}. */

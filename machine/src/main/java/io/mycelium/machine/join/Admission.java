@@ -8,7 +8,6 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.ProgramVersion;
-import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
@@ -53,7 +52,6 @@ public final class Admission {
   private final RateLimit requests;
   private final RateLimit workers;
   private volatile List<JoinTokens.Entry> lastRead = List.of();
-  private volatile Runnable departuresKnown = () -> {};
 
   /** Admits on behalf of the node at this address. */
   public Admission(
@@ -79,25 +77,9 @@ public final class Admission {
     return tokens;
   }
 
-  /** Names the check that throws while a member would ignore that a worker is ephemeral. */
-  public void requireForEphemeral(Runnable check) {
-    departuresKnown = check;
-  }
-
-  /** A new join token of this fleet, not stored yet. */
-  public JoinToken newToken(JoinTokenOrder order) throws IOException {
-    if (order.forWorkers()) {
-      JoinRules.requireWorkersKnown(roster.all());
-    }
-    if (order.forgetAfterSeconds() != null) {
-      departuresKnown.run();
-    }
-    return generate();
-  }
-
   /** Stores a token with which this worker can become a member, for {@link #withdraw} to delete. */
   public JoinToken invite(String worker, Duration ttl) throws IOException {
-    JoinToken token = generate();
+    JoinToken token = newToken();
     var _ = tokens.createFor(token.secret(), worker, ttl);
     return token;
   }
@@ -107,7 +89,8 @@ public final class Admission {
     var _ = tokens.revoke(JoinTokens.idOf(token.secret()));
   }
 
-  private JoinToken generate() throws IOException {
+  /** A new join token of this fleet, not stored yet. */
+  public JoinToken newToken() throws IOException {
     return JoinToken.generate(
         AuthorityPin.digestOf(IdentityFiles.loadAuthorityCertificate(fleet.authority())), random);
   }

@@ -5,7 +5,6 @@ import io.mycelium.cluster.MinorVersions;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.operator.ProgramVersion;
-import io.mycelium.machine.identity.FleetMember;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,18 +19,6 @@ public final class JoinRules {
   static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
   private JoinRules() {}
-
-  /** Refuses an older member, which would not know a worker's token. */
-  static void requireWorkersKnown(List<FleetMember> roster) {
-    for (FleetMember each : roster) {
-      if (!each.removed() && !each.api().isEmpty() && !each.takesWorkers()) {
-        throw new ApiException(
-            ApiError.CONFLICT,
-            "%s last ran a version without workers; upgrade it to %s, or remove it with 'mycelium node remove %s'"
-                .formatted(each.name(), ProgramVersion.CURRENT, each.name()));
-      }
-    }
-  }
 
   /** Only neighbouring minor versions run side by side. */
   public static void requireVersion(String machine, String fleet) {

@@ -1,6 +1,5 @@
 package io.mycelium.machine.journal;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.retention.Retained;
@@ -17,7 +16,7 @@ import java.util.Map;
  * start on the old store, and accept work that the copy lacks.
  */
 record OlderMembers(FleetDirectory fleet, RemoteStore store) {
-  private static final Version OBEYS_MOVES = Feature.JOURNAL_MOVES.since();
+  private static final Version OBEYS_MOVES = Version.parse("0.3.0");
 
   /** Refuses the migration if there is one. */
   void requireNone() {

@@ -23,6 +23,14 @@ public record OldestVersion(FleetDirectory fleet, SharedRecords store) {
     }
   }
 
+  /**
+   * Records that a member of this program starts. It writes all formats of the previous minor
+   * version without asking the version gate.
+   */
+  public void raiseAtStart() {
+    raise(ProgramVersion.PREVIOUS);
+  }
+
   /** Applies the versions that other machines have recorded to this directory. */
   public void follow() {
     if (isNew(ProgramVersion.CURRENT)) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 public interface Spread {
   /** A step that a node can repeat. */
   enum Step {
-    /** Nothing; it is refused while a node is too old for replacements. */
+    /** Nothing; it shows that a member answers before anything is changed. */
     CHECK,
     /** The node takes the authority that the asking member has. */
     AUTHORITY,

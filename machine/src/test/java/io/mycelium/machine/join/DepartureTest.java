@@ -126,7 +126,7 @@ final class DepartureTest {
             roster,
             CLOCK);
     JoinTokenOrder order = new JoinTokenOrder(60, 5, "", false, null, null, 30L);
-    JoinToken token = desk.newToken(order);
+    JoinToken token = desk.newToken();
     var _ = desk.tokens().create(token.secret(), order, "admin");
     NodeIdentity member = fleet.identity("node-1");
     byte[] signature = JoinMessages.sign(member.key(), JoinMessages.joinStatement(token.secret()));

@@ -3,7 +3,6 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetWaker;
@@ -24,7 +23,6 @@ import io.mycelium.actors.task.TaskWaker;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.machine.identity.FleetCertificates;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.OpenEntities;
@@ -58,7 +56,6 @@ final class EntityWiring {
   private final TaskObserver tasks;
   private final CancelledRuns cancelledRuns;
   private final GatewayWiring gateway;
-  private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
 
   EntityWiring(NodeContext context, TaskObserver tasks, GatewayWiring gateway) {
     this.gateway = gateway;
@@ -66,15 +63,6 @@ final class EntityWiring {
     this.journal = context.journal();
     this.cancelledRuns = new CancelledRuns(new EntityClient(context.entities(), journal), journal);
     this.tasks = tasks.and(cancelledRuns);
-  }
-
-  /** Hands over the fleet's gate, which is made after the entities. */
-  void admitBy(VersionGate fleet) {
-    gate.complete(fleet);
-  }
-
-  private boolean allows(Feature feature) {
-    return gate.isDone() && gate.join().isOpen(feature);
   }
 
   /** Starts the shard regions. */
@@ -99,7 +87,7 @@ final class EntityWiring {
             context.agent(),
             registry,
             policies,
-            new ViewsWithFiles(views, files, context.blocking(), this::allows),
+            new ViewsWithFiles(views, files, context.blocking()),
             context.self().rootKey(),
             new FleetCertificates(
                 context.self().certificates(),
@@ -120,15 +108,13 @@ final class EntityWiring {
             withoutPauses(journal::nanos),
             context.workers(),
             gateway::present,
-            gateway::standingChanged,
-            () -> allows(Feature.FORGOTTEN_KEYS)));
+            gateway::standingChanged));
   }
 
   private AdoptionPorts adoption(Supplier<SporeFleetViews.Reach> reach) {
     Presence presence = new Presence(InstantSource.system(), () -> reach.get().members());
     context.repeat(Duration.ZERO, WAKE_EVERY, presence::observe);
     return new AdoptionPorts(
-        () -> allows(Feature.ADOPTION),
         context.live().reading(LostAfter::from),
         presence::uptime,
         context.self().expulsion().revoked()::has,

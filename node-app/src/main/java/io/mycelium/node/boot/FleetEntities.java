@@ -2,7 +2,6 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetPorts;
@@ -65,7 +64,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -120,7 +118,6 @@ final class FleetEntities implements Regions {
    * @param workers the workers of the fleet
    * @param presentWorkers finds the lost ones among the supervisor's workers
    * @param standingChanged tells a worker's gateway to ask the worker's entity
-   * @param upgraded whether every node runs version 0.3.0
    */
   record Ports(
       AgentPort agent,
@@ -143,8 +140,7 @@ final class FleetEntities implements Regions {
       LongSupplier writableNanos,
       WorkerBoard workers,
       Consumer<Map<NodeId, Long>> presentWorkers,
-      Consumer<NodeId> standingChanged,
-      BooleanSupplier upgraded) {}
+      Consumer<NodeId> standingChanged) {}
 
   private final ActorSystem<?> system;
   private final ClusterSharding sharding;
@@ -227,8 +223,7 @@ final class FleetEntities implements Regions {
         holders,
         drains,
         ports.clock(),
-        ports.writableNanos(),
-        () -> ports.views().allows(Feature.SHARED_LEASES));
+        ports.writableNanos());
   }
 
   /** Replaces the placeholder that a gateway has put in the place of a worker's runner. */
@@ -275,7 +270,7 @@ final class FleetEntities implements Regions {
     spread(
         KeyValueActor.KEY,
         new KeyValueCommand.Stop(),
-        (id, _) -> KeyValueActor.create(id, ports.clock(), ports.nanos(), ports.upgraded()));
+        (id, _) -> KeyValueActor.create(id, ports.clock(), ports.nanos()));
     spread(
         TokenActor.KEY,
         new TokenCommand.Stop(),

@@ -6,6 +6,7 @@ import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.journal.OldestVersion;
 import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.node.agent.OrderlyStop;
 import io.mycelium.node.api.http.HttpApi;
@@ -14,6 +15,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.join.JoinRoutes;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +49,9 @@ final class LiveNode implements AutoCloseable {
       Consumer<String> superseded) {
     this.context = context;
     SettingWiring live = new SettingWiring(context);
+    // INVARIANT: before the entities start, which may write what an older program can't read.
+    new OldestVersion(context.self().directory(), SystemStore.of(context.system()).records())
+        .raiseAtStart();
     HttpSettings listeners = ApiWiring.settings(context, httpPort);
     Optional<KnownRoster> roster = machine.map(MachineWiring::roster);
     this.features = new NodeFeatures(context, listeners, roster);
@@ -60,10 +65,8 @@ final class LiveNode implements AutoCloseable {
     ActorRef<NodeAgent.Command> agent = features.start();
 
     this.api = new MemberApi(context, features, roster, agent, this::started);
-    features.files.admitBy(api.gate());
-    entities.admitBy(api.gate());
     List<Route> ofMachine = machine.map(MachineWiring::routes).orElseGet(JoinRoutes::refusing);
-    this.http = api.listen(listeners, ofMachine, regions, live.start(api.gate()));
+    this.http = api.listen(listeners, ofMachine, regions, live.start());
 
     long incarnation = join(agent);
     OrderlyStop.install(context, incarnation, agent);
@@ -77,7 +80,7 @@ final class LiveNode implements AutoCloseable {
     awaitView(context.settings().startLimit());
     api.start();
     features.kubernetes.start();
-    features.gateway.start(api.gate());
+    features.gateway.start();
     features.security.recordSettings();
     readiness = new Readiness(true, "incarnation " + incarnation);
   }

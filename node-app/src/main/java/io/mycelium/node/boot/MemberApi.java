@@ -3,7 +3,6 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.audit.proof.SealLog;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.machine.journal.RestoreHold;
@@ -132,20 +131,14 @@ final class MemberApi implements AutoCloseable {
                 features.agent.files().fleet(),
                 features.kubernetes::evictOn,
                 component -> features.ports.secrets().port(component).names()));
-    this.remote = new RemoteWiring(context, features, fleet.gate(), started);
+    this.remote = new RemoteWiring(context, features, started);
     FleetSecrets secrets = features.ports.secrets();
-    this.notices =
-        new NotifyWiring(context, secrets, fleet.gate(), checks.board(), features.writes);
+    this.notices = new NotifyWiring(context, secrets, checks.board(), features.writes);
     this.keys =
         new KeyWiring(
             context,
             () -> roster.map(KnownRoster::members).orElse(List.of()),
-            fleet.gate(),
             secrets.replacement(notices.webhooks()::encrypted));
-  }
-
-  VersionGate gate() {
-    return fleet.gate();
   }
 
   /** Starts the features that have routes, and listens; {@code ofMachine} answers at once. */
@@ -156,7 +149,7 @@ final class MemberApi implements AutoCloseable {
     SecurityWiring security = features.security;
     AgentAssembly agent = features.agent;
     features.ports.start(fleet.commands(), security.pastTasks(fleet.queries()));
-    proof.startSealing(gate(), new StepKeys(context.journal(), KeyRecords.of(context)));
+    proof.startSealing(new StepKeys(context.journal(), KeyRecords.of(context)));
     Tokens tokens = remote.tokens().gatedBy(hold::requireEnded);
     LoginRoutes login =
         new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), tokens);

@@ -2,7 +2,6 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -53,8 +52,7 @@ final class RemoteWiring {
   private final RemoteApi api;
   private final Supplier<Readiness> started;
 
-  RemoteWiring(
-      NodeContext context, NodeFeatures features, VersionGate gate, Supplier<Readiness> started) {
+  RemoteWiring(NodeContext context, NodeFeatures features, Supplier<Readiness> started) {
 
     this.started = started;
     this.context = context;
@@ -66,7 +64,6 @@ final class RemoteWiring {
             context.entities(),
             context.journal(),
             new FleetTokens(directory.root()),
-            gate,
             new SecureRandom());
 
     this.api =

@@ -4,7 +4,6 @@ import io.mycelium.actors.extension.Extensions;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingLog;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.fleet.operator.WardenException;
@@ -46,7 +45,7 @@ final class SettingWiring {
   }
 
   /** Follows changes from now on; the shard regions must have started. */
-  FleetSettingStore start(VersionGate gate) {
+  FleetSettingStore start() {
     Function<String, KeyValueStore> store = who -> context.store(SettingChange.STORE, who);
     var _ =
         store
@@ -65,8 +64,7 @@ final class SettingWiring {
               return Extensions.of(context.registry().log(), component)
                   .map(Extension::settings)
                   .orElse(List.of());
-            },
-            gate));
+            }));
   }
 
   private void catchUp(long revision) {

@@ -6,10 +6,8 @@ import io.mycelium.actors.agent.file.FileNodes;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.file.FileDecisions;
@@ -18,7 +16,6 @@ import io.mycelium.distribution.file.FileReference.Reason;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.StoredFile;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.RetentionSettings;
@@ -37,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -55,7 +51,6 @@ public final class FileWiring {
   private final FleetFiles files;
   private final FileKeeper keeper;
   private final ReferenceReader references;
-  private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
   private final AttemptStore attempts;
 
   /** Starts nothing yet. */
@@ -72,8 +67,7 @@ public final class FileWiring {
             files, uploads, limits, references::ofOpenWork, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
 
-    this.attempts = local.attempts(files, () -> require(Feature.STORED_OUTPUTS));
-    local.folder().quota().admitHugeBy(() -> require(Feature.HUGE_FILES));
+    this.attempts = local.attempts(files, () -> {});
   }
 
   private ReferenceReader referencesWith(Function<StoredFile, byte[]> lists) {
@@ -173,22 +167,6 @@ public final class FileWiring {
   /** The files of this node's attempts. */
   public AttemptStore attempts() {
     return attempts;
-  }
-
-  /** Lets attempts store files once this gate allows it. */
-  public void admitBy(VersionGate fleet) {
-    gate.complete(fleet);
-  }
-
-  private void require(Feature feature) {
-    Outcome.Refused refusal = gate.join().refusalUnlessOpen(feature).orElse(null);
-    if (refusal != null) {
-      throw new FileStoreException(
-          refusal.reason() == Outcome.Reason.UNAVAILABLE
-              ? FileStoreException.Reason.UNAVAILABLE
-              : FileStoreException.Reason.INVALID,
-          refusal.message());
-    }
   }
 
   /** See {@link FileKeeper#eraseBy}. */

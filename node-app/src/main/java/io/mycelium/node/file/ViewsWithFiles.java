@@ -1,6 +1,5 @@
 package io.mycelium.node.file;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.api.NodeId;
@@ -11,20 +10,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 
-/** Views of the fleet that also ask the nodes which files they have, and know their versions. */
-public record ViewsWithFiles(
-    FleetViews views, FileStore store, Executor blocking, Predicate<Feature> gate)
+/** Views of the fleet that also ask the nodes which files they have. */
+public record ViewsWithFiles(FleetViews views, FileStore store, Executor blocking)
     implements FleetViews {
   @Override
   public FleetView current() {
     return views.current();
-  }
-
-  @Override
-  public boolean allows(Feature feature) {
-    return gate.test(feature);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.mycelium.node.gateway;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.file.WorkerCopies;
 import io.mycelium.actors.agent.view.SporeFleetViews;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -18,9 +17,7 @@ import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.peer.Wire;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.journal.JournalSetup;
@@ -44,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -60,13 +56,11 @@ import org.slf4j.LoggerFactory;
 /** Wires a member's gateway to the data plane, the entities and the other gateways. */
 public final class GatewayWiring implements MemberChannels.Workers {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayWiring.class);
-  private static final Duration CHECK_LIMIT = Duration.ofSeconds(2);
   private static final Duration DROP_EVERY = Duration.ofSeconds(10);
 
   private final NodeContext context;
   private final ContextWiring ports;
   private final MemberChannels links;
-  private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
   private final PlacedComponents placed;
   private final WorkerChannels channels;
   private final WorkerUploads uploads;
@@ -114,7 +108,6 @@ public final class GatewayWiring implements MemberChannels.Workers {
                     grants,
                     context.self().expulsion().revoked()::has,
                     worker -> roster.orElseThrow(GatewayWiring::loopbackOnly).register(worker),
-                    this::obstacle,
                     context.self().directory()::oldestVersion,
                     InstantSource.system(),
                     System::nanoTime),
@@ -162,8 +155,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
   }
 
   /** Takes workers from now on, until the member begins to leave. */
-  public void start(VersionGate fleet) {
-    gate.complete(fleet);
+  public void start() {
     links.serveWorkers(this);
     context.repeatBlocking("dropping removed workers", DROP_EVERY, this::dropRemoved);
     CoordinatedShutdown.get(context.system())
@@ -184,20 +176,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
 
   /** Tells the gateways that the entity of a node on this member has news. */
   public void standingChanged(NodeId node) {
-    if (allAnnounce()) {
-      exchange.tell(new GatewayExchange.Announce(node));
-    }
-  }
-
-  /** Nothing is stored, so only the running members count, and no version is recorded. */
-  private boolean allAnnounce() {
-    Version since = Feature.ANNOUNCED_STANDING.since();
-    for (Member member : Cluster.get(context.system()).state().getMembers()) {
-      if (Version.parse(member.appVersion().version()).compareTo(since) < 0) {
-        return false;
-      }
-    }
-    return true;
+    exchange.tell(new GatewayExchange.Announce(node));
   }
 
   /** The problems of making workers members that this member has found. */
@@ -236,20 +215,6 @@ public final class GatewayWiring implements MemberChannels.Workers {
       ClusterMembership.processOf(member).ifPresent(members::add);
     }
     return members;
-  }
-
-  /** The first check after a start wakes the entities of all nodes, and outlasts a hello. */
-  private Optional<String> obstacle() {
-    return CompletableFuture.supplyAsync(this::oldNode, context.blocking())
-        .completeOnTimeout(
-            Optional.of("the member is checking the versions of the fleet's nodes"),
-            CHECK_LIMIT.toMillis(),
-            TimeUnit.MILLISECONDS)
-        .join();
-  }
-
-  private Optional<String> oldNode() {
-    return gate.join().refusalUnlessOpen(Feature.WORKERS).map(Outcome.Refused::message);
   }
 
   private Optional<SlotPorts> facilities(NodeId worker, ComponentId component, Version version) {
@@ -314,7 +279,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
           () -> {
             // A member that fails or is cut off announces nothing.
             SporeFleetViews.Reach now = context.reach().get();
-            gateway.tick(!now.equals(before.getAndSet(now)) || !allAnnounce());
+            gateway.tick(!now.equals(before.getAndSet(now)));
             placed.sweep();
           });
       // Workers use a new release only once they have the witnesses' cards.

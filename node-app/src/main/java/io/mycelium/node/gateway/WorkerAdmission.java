@@ -39,7 +39,6 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * @param revoked whether a node is revoked, or has departed
  * @param register enters a worker in the roster; blocks
- * @param obstacle why the fleet takes no workers now; blocks
  * @param oldest the oldest version that reads the fleet's data
  */
 public record WorkerAdmission(
@@ -47,7 +46,6 @@ public record WorkerAdmission(
     LeaseGrants grants,
     Predicate<NodeId> revoked,
     Consumer<FleetMember> register,
-    Supplier<Optional<String>> obstacle,
     Supplier<Version> oldest,
     InstantSource clock,
     LongSupplier nanos) {
@@ -83,10 +81,7 @@ public record WorkerAdmission(
 
   private Frame start(NodeId worker, Frame.Hello hello) {
     JoinRules.requireClock(hello.timeMs(), clock.instant());
-    Optional<String> refusal = obstacle.get();
-    if (refusal.isPresent()) {
-      return new Frame.Refused(Remedy.WAIT, refusal.get());
-    }
+
     Roster.requireName(hello.name());
     register.accept(
         new FleetMember(hello.name(), worker.value(), "", hello.warden(), false, false, true, ""));

@@ -23,7 +23,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +35,6 @@ public final class WorkerDepartures implements RemovalPorts.Workers {
    * The parts of the member that departures need. Calls block.
    *
    * @param roster empty for a fleet on loopback, which has no workers
-   * @param olderMember names a member that would not obey a departure, with the remedy
    * @param uncopiedLogs asks a worker how many finished logs only it has
    * @param unset removes the live settings of a node's name, and returns their keys
    * @param departed is called for each departure that this member has recorded
@@ -44,7 +42,6 @@ public final class WorkerDepartures implements RemovalPorts.Workers {
   public record Ports(
       Optional<Roster> roster,
       Supervisor supervisor,
-      Supplier<Optional<String>> olderMember,
       Function<NodeId, OptionalInt> uncopiedLogs,
       BiFunction<String, Principal, List<String>> unset,
       BiConsumer<FleetMember, Principal> departed,
@@ -97,7 +94,7 @@ public final class WorkerDepartures implements RemovalPorts.Workers {
   @Override
   public Optional<String> needsRoot(NodeId node) {
     if (isWorker(node)) {
-      return ports.olderMember().get();
+      return Optional.empty();
     }
     return Optional.of(
         entry(node).filter(FleetMember::enlisted).isPresent()
@@ -165,9 +162,7 @@ public final class WorkerDepartures implements RemovalPorts.Workers {
             .map(FleetReply.NodeLine::node)
             .filter(node -> !staying.contains(node) && (revoked.test(node) || isRemoved(node)))
             .toList();
-    if ((vanished.isEmpty() && ended.isEmpty()) || ports.olderMember().get().isPresent()) {
-      return;
-    }
+
     for (NodeId worker : vanished) {
       LOG.info("removing the ephemeral worker {}, which has vanished", worker.shortForm());
       var _ = remove(worker, FLEET);

@@ -123,7 +123,7 @@ public final class JoinRoutes {
   private Resource create(ApiRequest request) throws IOException {
     Admission desk = admission.get();
     JoinTokenOrder order = MachinesApi.CREATE_JOIN_TOKEN.request().read(request.body());
-    JoinToken token = desk.newToken(order);
+    JoinToken token = desk.newToken();
     return resource(
         desk.tokens().create(token.secret(), order, request.who().name()), token.text());
   }

@@ -1,6 +1,5 @@
 package io.mycelium.node.join;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetReply;
@@ -15,10 +14,7 @@ import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.views.StoredOrigins;
 import io.mycelium.distribution.release.RevokedNode;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListQuery;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
@@ -85,7 +81,6 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
             new WorkerDepartures.Ports(
                 roster.map(KnownRoster::roster),
                 this,
-                this::olderMember,
                 this::uncopiedLogs,
                 this::unset,
                 this::departed,
@@ -95,11 +90,9 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
   /** Starts the sweep, and returns the routes. */
   public List<Route> start(Function<NodeId, Resource> lastCopies) {
     roster.ifPresent(
-        own -> {
-          own.admission().requireForEphemeral(this::requireNoOlderMember);
-          context.repeatBlocking(
-              "looking for vanished workers", EphemeralWorkers.PERIOD, () -> sweep(own));
-        });
+        own ->
+            context.repeatBlocking(
+                "looking for vanished workers", EphemeralWorkers.PERIOD, () -> sweep(own)));
     sweepMembers();
     NodeRemovals removals =
         new NodeRemovals(
@@ -164,7 +157,6 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
                         .toList(),
                 this::nodes,
                 () -> context.names().get().nameOfId().keySet(),
-                () -> olderMember().isEmpty(),
                 ports::releaseAll,
                 node ->
                     context
@@ -216,19 +208,6 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
     context
         .entities()
         .tell(FleetSupervisor.KEY, FleetSupervisor.ID, new FleetCommand.ForgetWorker(worker));
-  }
-
-  private Optional<String> olderMember() {
-    Optional<Outcome.Refused> refusal = fleet.gate().refusalUnlessOpen(Feature.WORKER_DEPARTURES);
-    refusal.filter(why -> why.reason() == Outcome.Reason.UNAVAILABLE).ifPresent(Outcome::orThrow);
-    return refusal.map(Outcome.Refused::message);
-  }
-
-  private void requireNoOlderMember() {
-    Optional<String> older = olderMember();
-    if (older.isPresent()) {
-      throw new ApiException(ApiError.CONFLICT, older.get());
-    }
   }
 
   private OptionalInt uncopiedLogs(NodeId worker) {

@@ -6,7 +6,6 @@ import io.mycelium.api.NodeId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -21,14 +20,12 @@ final class RemovedMembers {
    *
    * @param revoked the revoked nodes, the latest last
    * @param named the ids of the nodes that have a name
-   * @param upgraded whether every member reads the event of a forgotten member
    * @param releasePorts releases all reserved ports of a node
    */
   record Ports(
       Supplier<List<NodeId>> revoked,
       Supplier<List<FleetReply.NodeLine>> nodes,
       Supplier<Set<String>> named,
-      BooleanSupplier upgraded,
       Consumer<NodeId> releasePorts,
       Consumer<NodeId> forget) {}
 
@@ -63,9 +60,7 @@ final class RemovedMembers {
     released.retainAll(mourned);
     List<NodeId> due =
         ended.stream().filter(node -> !released.contains(node) || !shown.contains(node)).toList();
-    if (due.isEmpty() || !ports.upgraded().getAsBoolean()) {
-      return;
-    }
+
     for (NodeId node : due) {
       // INVARIANT: a node is forgotten only after its ports, since nothing looks for it later.
       ports.releasePorts().accept(node);

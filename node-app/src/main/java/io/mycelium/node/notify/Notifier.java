@@ -57,10 +57,8 @@ public final class Notifier {
    * The state of the journal.
    *
    * @param writable whether it is known to take writes now
-   * @param readsOutages whether every node knows the notice of an outage; throws if that is unknown
    */
-  public record Journal(
-      BooleanSupplier writable, OutageRecord outages, BooleanSupplier readsOutages) {}
+  public record Journal(BooleanSupplier writable, OutageRecord outages) {}
 
   /** A notifier that has read nothing yet. */
   public Notifier(NoticeLog log, Sender sender, Sources sources) {
@@ -110,9 +108,7 @@ public final class Notifier {
             .map(Notice::ofOutage)
             .filter(notice -> !told.hasOutage(notice) && hooks.stream().anyMatch(notice::isFor))
             .toList();
-    return due.isEmpty()
-        || !sources.journal().readsOutages().getAsBoolean()
-        || append(due, told.feed());
+    return due.isEmpty() || append(due, told.feed());
   }
 
   /** Repeats the problems that were told before a webhook was added. */

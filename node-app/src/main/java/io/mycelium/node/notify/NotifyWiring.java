@@ -1,7 +1,5 @@
 package io.mycelium.node.notify;
 
-import io.mycelium.actors.event.Feature;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.source.access.Environment;
 import io.mycelium.distribution.source.access.Proxies;
 import io.mycelium.distribution.source.access.ProxySettings;
@@ -35,26 +33,18 @@ public final class NotifyWiring {
 
   /** Sends nothing yet. */
   public NotifyWiring(
-      NodeContext context,
-      FleetSecrets secrets,
-      VersionGate gate,
-      Problems problems,
-      WriteProbe writes) {
+      NodeContext context, FleetSecrets secrets, Problems problems, WriteProbe writes) {
     JournalReader journal = context.journal();
     this.context = context;
     this.problems = problems;
-    this.state =
-        new Notifier.Journal(
-            writes::isConfirmed,
-            OutageWiring.record(context),
-            () -> gate.allows(Feature.OUTAGE_NOTICES));
+    this.state = new Notifier.Journal(writes::isConfirmed, OutageWiring.record(context));
     this.log = NoticeLog.in(journal, () -> context.store(NoticeLog.STORE, Webhooks.CORE));
     Webhooks webhooks =
         new Webhooks(
             who -> context.store(Webhooks.STORE, who),
             secrets,
             new SecureRandom(),
-            new Webhooks.Fleet(gate::require, journal::check, log::last, journal::lastIndex));
+            new Webhooks.Fleet(journal::check, log::last, journal::lastIndex));
     this.sender =
         new Sender(
             webhooks,

@@ -2,7 +2,6 @@ package io.mycelium.node.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -53,16 +52,11 @@ public final class Webhooks {
   /**
    * The parts of the fleet that webhooks need.
    *
-   * @param requireVersion throws while a node is older than the first version with a feature
    * @param checkJournal throws while the journal is down, which the store would notice only slowly
    * @param lastBatch the end of the {@link NoticeLog}
    * @param lastIndex the end of the journal's feed
    */
-  public record Fleet(
-      Consumer<Feature> requireVersion,
-      Runnable checkJournal,
-      LongSupplier lastBatch,
-      LongSupplier lastIndex) {}
+  public record Fleet(Runnable checkJournal, LongSupplier lastBatch, LongSupplier lastIndex) {}
 
   /**
    * @param store the key-value store, written in the name of a principal
@@ -99,7 +93,6 @@ public final class Webhooks {
   /** Refuses a webhook that a job can't name now. */
   public void requireUsable(String name) {
     var _ = require(name);
-    fleet.requireVersion().accept(Feature.WEBHOOKS);
   }
 
   /** The webhooks that keep failing, and a number of webhooks near the limit. */
@@ -139,10 +132,6 @@ public final class Webhooks {
           ApiError.CONFLICT,
           "the fleet would have %d webhooks, the limit is %d; remove one"
               .formatted(count, MAX_WEBHOOKS));
-    }
-    fleet.requireVersion().accept(Feature.WEBHOOKS);
-    if (!Heartbeat.normalized(body.heartbeat()).isEmpty()) {
-      fleet.requireVersion().accept(Feature.HEARTBEATS);
     }
   }
 

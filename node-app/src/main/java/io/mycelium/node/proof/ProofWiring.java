@@ -21,7 +21,6 @@ import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.audit.replay.ReplayPoints;
 import io.mycelium.audit.replay.Sboms;
 import io.mycelium.audit.sealing.TieredAudit;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.file.FileFolder;
@@ -155,9 +154,9 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
     var _ = rounds.scheduleWithFixedDelay(this::round, 0, intervalMs, TimeUnit.MILLISECONDS);
   }
 
-  /** Starts to seal old events, whenever the gate allows it. */
-  public void startSealing(VersionGate gate, Function<JobPlan, Stream<Digest>> stepKeys) {
-    sealing.start(gate, stepKeys);
+  /** Starts to seal old events. */
+  public void startSealing(Function<JobPlan, Stream<Digest>> stepKeys) {
+    sealing.start(stepKeys);
   }
 
   /** The problems of sealing that this member has found. */

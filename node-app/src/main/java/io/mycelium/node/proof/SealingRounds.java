@@ -60,7 +60,6 @@ final class SealingRounds {
    *
    * @param retention empty while this node is not to seal
    * @param isGivenUp whether the operator accepts the loss of a file
-   * @param gate throws while a node is too old
    */
   record Ports(
       JournalProof log,
@@ -70,7 +69,6 @@ final class SealingRounds {
       Function<JobPlan, Stream<Digest>> stepKeys,
       Supplier<Optional<Duration>> retention,
       Predicate<Seal> isGivenUp,
-      Runnable gate,
       SettledClock settled,
       LongSupplier nanos) {}
 
@@ -158,7 +156,6 @@ final class SealingRounds {
     if (seals.freedIndex() == seals.sealedIndex()) {
       Instant before = ports.settled().ago(retention);
       if (sealer.hasEventBefore(before.minus(retention.dividedBy(ROUNDS_OF_RETENTION)))) {
-        ports.gate().run();
         sealer.sealBefore(
             before,
             ports.files(),

@@ -1,10 +1,8 @@
 package io.mycelium.node.proof;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.LogSealer;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.machine.settings.ProblemSettings;
@@ -60,7 +58,7 @@ final class SealingWiring {
     return context.settings().cache().scrub().every();
   }
 
-  void start(VersionGate gate, Function<JobPlan, Stream<Digest>> stepKeys) {
+  void start(Function<JobPlan, Stream<Digest>> stepKeys) {
     SealingRounds sealing =
         new SealingRounds(
             new SealingRounds.Ports(
@@ -71,7 +69,6 @@ final class SealingWiring {
                 stepKeys,
                 this::retention,
                 watch::isGivenUp,
-                () -> gate.require(Feature.SEALING),
                 context.folders().settledClock(),
                 System::nanoTime),
             LogSealer.FILE_BYTES);

@@ -1,9 +1,7 @@
 package io.mycelium.node.rotation;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.audit.proof.Succession;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.peer.NodeChannels;
@@ -52,22 +50,17 @@ public final class KeyWiring {
   private final NodeContext context;
   private final FleetDirectory fleet;
   private final Supplier<List<FleetMember>> roster;
-  private final VersionGate gate;
   private final SecretsKeyReplacement secrets;
   private final NodeAuthority authority;
   private final StepRelay relay;
 
   /** Starts nothing yet; the roster of a fleet on loopback is empty. */
   public KeyWiring(
-      NodeContext context,
-      Supplier<List<FleetMember>> roster,
-      VersionGate gate,
-      SecretsKeyReplacement secrets) {
+      NodeContext context, Supplier<List<FleetMember>> roster, SecretsKeyReplacement secrets) {
     LocalNode self = context.self();
     this.context = context;
     this.fleet = self.directory();
     this.roster = roster;
-    this.gate = gate;
     this.secrets = secrets;
     this.relay = new StepRelay(context, roster);
     String host = self.address().isAdvertised() ? self.address().host() : self.identity().host();
@@ -106,10 +99,6 @@ public final class KeyWiring {
             request -> Resource.of(SECRETS, secrets.round(request.who()))));
   }
 
-  private void requireVersion() {
-    gate.require(Feature.KEY_REPLACEMENT);
-  }
-
   private ListPage spread(String text) {
     Spread.Step step =
         Stream.of(Spread.Step.values())
@@ -123,10 +112,7 @@ public final class KeyWiring {
                             .formatted(text)));
     List<SpreadFacts> answers =
         switch (step) {
-          case CHECK -> {
-            requireVersion();
-            yield List.of();
-          }
+          case CHECK -> List.of();
           case AUTHORITY, CERTIFICATE -> relay.toAll(text, new AuthorityFiles(fleet).pin(), true);
           case JOURNAL -> relay.toAll(text, context.node().value(), false);
         };
@@ -134,7 +120,6 @@ public final class KeyWiring {
   }
 
   private Resource replaceSecretsKey(Principal who) {
-    requireVersion();
     Digest key = secrets.begin(who, this::spreadSecretsKey);
     return Resource.of(SECRETS, new KeyReplacementApi.SecretsKeyFacts(key.hex()));
   }

@@ -1,12 +1,10 @@
 package io.mycelium.node.setting;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.extension.Setting;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -38,8 +36,7 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
   public record Fleet(
       Function<String, KeyValueStore> store,
       Supplier<NodeNames> names,
-      Function<ComponentId, List<Setting>> declared,
-      VersionGate gate) {}
+      Function<ComponentId, List<Setting>> declared) {}
 
   /** The stored settings, which this node uses from now on. */
   public SettingLog.Revision latest() {
@@ -83,7 +80,6 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
       SettingRules.checkDeclared(
           id, all.getOrDefault(id, ""), fleet.declared().apply(new ComponentId(id.component())));
     }
-    fleet.gate().require(Feature.LIVE_SETTINGS);
   }
 
   /** Stores a change, unless the setting is like that already. */

@@ -1,11 +1,9 @@
 package io.mycelium.node.worker;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.download.Progress;
-import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
@@ -189,14 +187,8 @@ public final class WorkerFiles implements FileStore {
       return Optional.of(
           new FileStoreException(
               Reason.UNAVAILABLE,
-              "the upload of file %s to a member failed: %s%s"
-                  .formatted(
-                      group.getFirst().digest(),
-                      OperatorWords.reason(e),
-                      FileChunks.isHuge(group.getFirst().sizeBytes())
-                          ? "; a file of more than 10 GiB needs version %s on every node"
-                              .formatted(Feature.HUGE_FILES.since())
-                          : ""),
+              "the upload of file %s to a member failed: %s"
+                  .formatted(group.getFirst().digest(), OperatorWords.reason(e)),
               e));
     } catch (FileStoreException e) {
       return Optional.of(e);

@@ -33,7 +33,7 @@ final class LeaveOfACopyTest {
     AdmittingNode member = new AdmittingNode(fleet, store, new Roster(store, _ -> false), CLOCK);
     try {
       JoinTokenOrder order = new JoinTokenOrder(60, 1, "", false, true);
-      JoinToken token = member.admission().newToken(order);
+      JoinToken token = member.admission().newToken();
       var _ = member.admission().tokens().create(token.secret(), order, "admin");
       var _ = new JoinClient(worker, token, "", CLOCK).join(member.url(), null, null, true);
     } finally {

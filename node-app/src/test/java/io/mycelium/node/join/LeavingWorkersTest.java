@@ -24,7 +24,6 @@ final class LeavingWorkersTest implements WorkerDepartures.Supervisor {
           new WorkerDepartures.Ports(
               Optional.empty(),
               this,
-              Optional::empty,
               _ -> OptionalInt.empty(),
               (_, _) -> List.of(),
               (_, _) -> {},

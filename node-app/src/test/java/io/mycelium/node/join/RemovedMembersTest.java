@@ -17,14 +17,12 @@ final class RemovedMembersTest {
   private final List<FleetReply.NodeLine> lines = new ArrayList<>();
   private final Set<String> named = new HashSet<>();
   private final List<NodeId> released = new ArrayList<>();
-  private boolean upgraded = true;
   private final RemovedMembers members =
       new RemovedMembers(
           new RemovedMembers.Ports(
               () -> revoked,
               () -> lines,
               () -> named,
-              () -> upgraded,
               released::add,
               node -> lines.removeIf(line -> line.node().equals(node))));
 
@@ -35,16 +33,12 @@ final class RemovedMembersTest {
   }
 
   @Test
-  void sweep_forgetsOnlyRevokedMembersThatHaveEnded_onceAllAreUpgraded() {
+  void sweep_forgetsOnlyRevokedMembersThatHaveEnded() {
     NodeId replaced = listed(FleetState.Standing.MOURNED);
     NodeId off = listed(FleetState.Standing.MOURNED);
     NodeId ending = listed(FleetState.Standing.LOST);
     revoked.addAll(List.of(replaced, ending));
-    upgraded = false;
-    members.sweep();
-    assertThat(lines).hasSize(3);
 
-    upgraded = true;
     members.sweep();
 
     assertThat(lines).extracting(FleetReply.NodeLine::node).containsExactly(off, ending);

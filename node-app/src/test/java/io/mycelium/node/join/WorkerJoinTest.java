@@ -90,7 +90,7 @@ final class WorkerJoinTest {
 
   private JoinToken token(boolean authority, boolean worker) throws IOException {
     JoinTokenOrder order = new JoinTokenOrder(60, 10, "", authority, worker);
-    JoinToken token = founder.admission().newToken(order);
+    JoinToken token = founder.admission().newToken();
     var _ = founder.admission().tokens().create(token.secret(), order, "admin");
     return token;
   }
@@ -233,9 +233,6 @@ final class WorkerJoinTest {
     // An older member compares the whole hash.
     assertThat(founder.admission().tokens().named(forWorkers.secret()).getFirst().sha256())
         .doesNotMatch("[0-9a-f]{64}");
-    roster.register(new FleetMember("old", "its id", "https://old.invalid", "", false, false));
-    assertThatThrownBy(() -> token(false, true))
-        .hasMessageContainingAll("old last ran a version without workers", "node remove old");
   }
 
   @Test

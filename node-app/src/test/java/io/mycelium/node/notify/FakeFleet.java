@@ -1,7 +1,6 @@
 package io.mycelium.node.notify;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
@@ -41,7 +40,6 @@ public final class FakeFleet {
   final FleetSecrets secrets;
   boolean complete = true;
   boolean receiverIsUp = true;
-  boolean upgraded = true;
   final MemoryRecords records = new MemoryRecords();
 
   /** The webhooks in {@link #hooks}. */
@@ -77,19 +75,7 @@ public final class FakeFleet {
             () -> {});
     webhooks =
         new Webhooks(
-            _ -> hooks,
-            secrets,
-            random,
-            new Webhooks.Fleet(
-                feature -> {
-                  if (!upgraded && feature == Feature.HEARTBEATS) {
-                    throw new IllegalStateException(
-                        feature.subject() + " needs " + feature.since());
-                  }
-                },
-                () -> {},
-                log::last,
-                ends::size));
+            _ -> hooks, secrets, random, new Webhooks.Fleet(() -> {}, log::last, ends::size));
   }
 
   static Problem down(int worker) {
@@ -112,7 +98,7 @@ public final class FakeFleet {
                 new Notifier.Ended(
                     List.copyOf(ends.subList((int) index, ends.size())), ends.size()),
             () -> uptime,
-            new Notifier.Journal(probe::isConfirmed, new OutageRecord(records), () -> upgraded)));
+            new Notifier.Journal(probe::isConfirmed, new OutageRecord(records))));
   }
 
   private Optional<String> receive(URI url, Map<String, String> headers, String body) {

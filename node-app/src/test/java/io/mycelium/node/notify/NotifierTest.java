@@ -1,22 +1,14 @@
 package io.mycelium.node.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.event.Feature;
-import io.mycelium.api.Version;
-import io.mycelium.audit.views.VersionGate;
-import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
-import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -243,30 +235,5 @@ final class NotifierTest {
     fleet.run(60, member);
     assertThat(fleet.types("monitor")).containsExactly("heartbeat");
     assertThat(fleet.webhooks.problems(Instant.EPOCH)).isEmpty();
-  }
-
-  @Test
-  void olderNode_preventsHeartbeatsAndNoticesOfOutages() {
-    fleet.upgraded = false;
-    fleet.add("ops", "json");
-    assertThatThrownBy(this::addMonitor).hasMessage("a heartbeat needs 0.4.0");
-    fleet.run(10, member);
-    outage(60);
-    fleet.run(10, member);
-    fleet.upgraded = true;
-    fleet.run(10, member);
-    assertThat(fleet.taken).isEmpty();
-  }
-
-  @Test
-  void noticeOfAnOutage_doesNotPreventADowngrade() {
-    List<Version> used = new ArrayList<>();
-    VersionGate gate =
-        new VersionGate(
-            () -> List.of(new Resource("a", Map.of("version", "0.4.0"))),
-            () -> new NodeNames(Map.of()));
-
-    assertThat(gate.recording(used::add).allows(Feature.OUTAGE_NOTICES)).isTrue();
-    assertThat(used).isEmpty();
   }
 }

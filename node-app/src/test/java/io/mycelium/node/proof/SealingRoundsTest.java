@@ -97,7 +97,6 @@ final class SealingRoundsTest {
                 _ -> Stream.empty(),
                 () -> Optional.of(settings.retention()),
                 watch::isGivenUp,
-                () -> {},
                 log::now,
                 () -> nanos),
             LogSealer.FILE_BYTES);

@@ -214,21 +214,4 @@ final class HugeFilesTest extends FileFleetFixture {
     assertThatThrownBy(() -> first.files.fetcher().huge().requireRoom(file.sizeBytes() + 1))
         .hasMessageContaining("files.max-bytes");
   }
-
-  @Test
-  void closedGate_refusesUploadsAndOutputs_onlyAboveTheOldLimit() throws IOException {
-    FileFleet.Node node = fleet.start("first", "host", 50 * GIB);
-    node.folder
-        .quota()
-        .admitHugeBy(
-            () -> {
-              throw new FileStoreException(FileStoreException.Reason.INVALID, "too old");
-            });
-    Path output = sparse(temp.resolve("output"), 10 * GIB + 1, new byte[0]);
-
-    assertThatThrownBy(() -> node.files.add(output)).hasMessage("too old");
-    assertThatThrownBy(() -> node.uploads.write(new StoredFile(NAME, 10 * GIB + 1), 0, bytes(9)))
-        .hasMessage("too old");
-    assertThat(node.uploads.write(new StoredFile(NAME, 10 * GIB), 0, bytes(9))).isEqualTo(9);
-  }
 }

@@ -148,7 +148,6 @@ public final class FileRoutes {
 
   private void requireRoom(long sizeBytes) {
     if (FileChunks.isHuge(sizeBytes) && !uploads.hasBegun(sizeBytes)) {
-      files.peers().folder().quota().admit(sizeBytes);
       files.fetcher().huge().requireRoom(sizeBytes);
     }
   }

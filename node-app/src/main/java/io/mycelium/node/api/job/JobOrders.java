@@ -55,7 +55,7 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
     }
     JobPlan given = plans.plan(job, by);
     JobPlan stored = jobs.find(name).map(known -> known.state().plan()).orElse(null);
-    JobPlan asked = DefaultWidth.applied(given, stored, plans.gate());
+    JobPlan asked = DefaultWidth.applied(given, stored);
     if (stored != null) {
       return submitAgain(name, asked, stored, by);
     }
@@ -63,9 +63,6 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
     requireFreeIds(name, asked);
     jobs.requireRoom();
     boolean isUploading = Boolean.TRUE.equals(job.uploading());
-    if (isUploading) {
-      plans.gate().require(Feature.UPLOADING_JOBS);
-    }
     JobPlan plan =
         recipes
             .applied(admission.admit(name.task(0), asked, by, _ -> !isUploading))

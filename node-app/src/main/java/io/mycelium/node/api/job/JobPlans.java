@@ -3,7 +3,6 @@ package io.mycelium.node.api.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
@@ -17,7 +16,6 @@ import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.routes.JobsApi;
@@ -58,13 +56,6 @@ public record JobPlans(
     FileNames.check(items.stream().map(JobItem::name).toList());
     ItemPage plain =
         new ItemPage(items.stream().map(item -> naming(item.name(), () -> item(item))).toList());
-    requireVersion();
-    // The files of a page need not be uploaded yet.
-    if (items.stream()
-        .flatMap(item -> item.files().stream())
-        .anyMatch(file -> FileChunks.isHuge(file.sizeBytes()))) {
-      gate.require(Feature.HUGE_FILES);
-    }
     return write(stored(plain), false, by);
   }
 
@@ -82,7 +73,6 @@ public record JobPlans(
     if (!erasable.getAsBoolean() || plain.items().stream().allMatch(item -> item.input() == null)) {
       return plain;
     }
-    requireVersionOfErasure();
     return EntityClient.reading(() -> keys.uploads().encrypted(plain));
   }
 
@@ -96,17 +86,12 @@ public record JobPlans(
         && plan.pages().stream().allMatch(page -> page.encrypted() == null)) {
       return plan;
     }
-    requireVersionOfErasure();
     return EntityClient.reading(() -> keys.encrypted(owner, plan, replaced));
   }
 
   /** See {@link PlanKeys#repeated}. */
   Optional<JobPlan> repeated(JobPlan asked, JobPlan stored) {
     return EntityClient.reading(() -> keys.repeated(asked, stored));
-  }
-
-  private void requireVersionOfErasure() {
-    gate.require(Feature.ERASABLE_JOBS);
   }
 
   private static ItemPage.Item item(JobItem item) {
@@ -141,7 +126,6 @@ public record JobPlans(
     int parallel =
         job.parallel() == JobsApi.FOLLOW_FLEET ? 0 : JobsApi.checkedParallel(job.parallel());
     NetworkTask template = TaskBodies.of(task.submission(job.name()));
-    requireVersion();
     List<Digest> digests =
         job.items().isEmpty()
             ? job.pages().stream().map(Digest::new).toList()
@@ -205,10 +189,6 @@ public record JobPlans(
         items.size(),
         items.stream().mapToInt(item -> item.files().size()).sum(),
         page.encryption() == null ? null : true);
-  }
-
-  private void requireVersion() {
-    gate.require(Feature.JOBS);
   }
 
   private static void requireAtMost(int limit, int count, String what) {

@@ -2,7 +2,6 @@ package io.mycelium.node.api.job;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
@@ -73,8 +72,7 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
                         body.pages(),
                         body.webhook()),
                     by),
-                stored,
-                plans.gate()));
+                stored));
     Scheduling options = rule.plan().template().work().options();
     if (!options.equals(options.immediate())) {
       throw takesNoTime();
@@ -93,7 +91,6 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
 
   /** Refuses a rule as {@link #add} would, but adds nothing. */
   public void check(ScheduleName name, ScheduleRule rule, Submitter by) {
-    requireVersion(rule);
     var _ = launches.admission().checked(nextTask(name, rule), rule.plan(), by, _ -> true);
   }
 
@@ -105,7 +102,6 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
   private Resource admitAndAdd(ScheduleBody body, Submitter by) {
     ScheduleName name = new ScheduleName(body.name());
     ScheduleRule rule = rule(body, by, !body.replace());
-    requireVersion(rule);
     plans.requireWebhook(rule.plan());
     KindRefusals.requireRoom(
         ResourceKind.SCHEDULES, schedules.names().open(), name.value(), MAX_SCHEDULES);
@@ -178,13 +174,6 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
                 name.value(),
                 replyTo -> new ScheduleCommand.Remove(by.cause("remove-schedule"), replyTo));
     return Resource.of(name.value(), new RemovedScheduleFacts(name.value(), "removed"));
-  }
-
-  /** An older node would run such a line on other days. */
-  private void requireVersion(ScheduleRule rule) {
-    if (new CronLine(rule.cron(), rule.timeZone()).needsDayAndWeekday()) {
-      plans.gate().require(Feature.CRON_DAY_AND_WEEKDAY);
-    }
   }
 
   /** Runs have the owner's identity, so the caller must be allowed to submit the same task. */

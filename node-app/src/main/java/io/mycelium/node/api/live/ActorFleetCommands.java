@@ -1,7 +1,6 @@
 package io.mycelium.node.api.live;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.registry.ComponentRegistry;
@@ -15,6 +14,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.fleet.api.Outcome;
@@ -40,7 +40,6 @@ import io.mycelium.node.api.release.RolloutOrders;
 import io.mycelium.node.api.release.StatementOrders;
 import io.mycelium.node.api.reuse.SharedTasks;
 import io.mycelium.node.api.service.ResidentOrders;
-import io.mycelium.node.api.service.RuleChecks;
 import io.mycelium.node.api.task.BatchedItems;
 import io.mycelium.node.api.task.InputFiles;
 import io.mycelium.node.api.task.NeededResidents;
@@ -90,6 +89,7 @@ final class ActorFleetCommands implements FleetCommands {
       TaskAdmission admission,
       SubmissionPace pace,
       InputFiles inputs,
+      VersionGate gate,
       BooleanSupplier erasable,
       MoveOrders moves,
       SharedTasks shared,
@@ -106,7 +106,7 @@ final class ActorFleetCommands implements FleetCommands {
     this.residents = residents;
     this.admission = admission;
     this.pace = pace;
-    this.prerequisites = new TaskPrerequisites(asking, inputs);
+    this.prerequisites = new TaskPrerequisites(asking, inputs, gate);
     this.needed =
         new NeededResidents(
             new NeededResidents.Residents(residents::describe, residents::list, this::addResident),
@@ -203,7 +203,6 @@ final class ActorFleetCommands implements FleetCommands {
   private Optional<Outcome> admit(TaskId task, NetworkTask body, Principal who) {
     return admission
         .refusal(task, body, who)
-        .or(this::refusalOfErasure)
         .or(() -> refusalOfNewTask(task, body))
         .or(() -> addResidents(body, who));
   }
@@ -213,12 +212,6 @@ final class ActorFleetCommands implements FleetCommands {
     Optional<Outcome> refusal =
         new ReservedIds(asking).refusal(task).or(() -> prerequisites.refusal(task, body.work()));
     return refusal.isPresent() && describe(task).isEmpty() ? refusal : Optional.empty();
-  }
-
-  private Optional<Outcome.Refused> refusalOfErasure() {
-    return erasable.getAsBoolean()
-        ? prerequisites.inputs().gate().refusal(Feature.ERASABLE_TASKS)
-        : Optional.empty();
   }
 
   private Optional<TaskReply.Description> describe(TaskId task) {
@@ -414,12 +407,6 @@ final class ActorFleetCommands implements FleetCommands {
   public Outcome addResident(ResidentOrder order, Principal who) {
     return admission
         .refusal(order, who)
-        .or(
-            () ->
-                RuleChecks.ofResident(
-                    order.batch(),
-                    order.task().options().containsKey(TaskBodies.OFFLINE),
-                    prerequisites.inputs().gate()))
         .orElseGet(() -> residents.add(order, cause(who, "add-resident")));
   }
 

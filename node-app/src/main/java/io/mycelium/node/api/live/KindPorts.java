@@ -39,7 +39,7 @@ public record KindPorts(
   }
 
   RuleChecks checks() {
-    return new RuleChecks(context, policy, fleet.gate());
+    return new RuleChecks(context, policy);
   }
 
   /** The clock that stamps events. */

@@ -74,7 +74,7 @@ public final class LiveJobs {
     JobAdmission admission =
         new JobAdmission(
             new TaskAdmission(policy, PolicyFacts.of(context), asking),
-            new TaskPrerequisites(asking, new InputFiles(files, gate)),
+            new TaskPrerequisites(asking, new InputFiles(files), gate),
             new NeededResidents(
                 new NeededResidents.Residents(
                     residents::describe, residents::list, fleet.commands()::addResident),

@@ -2,7 +2,6 @@ package io.mycelium.node.api.release;
 
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
@@ -62,7 +61,7 @@ public final class StatementOrders {
   }
 
   public Outcome append(byte[] statement, Cause cause) {
-    Optional<Outcome.Refused> tooNew = gate.refusal(statement).or(() -> tooLong(statement));
+    Optional<Outcome.Refused> tooNew = gate.refusal(statement);
     if (tooNew.isPresent()) {
       return tooNew.get();
     }
@@ -114,13 +113,6 @@ public final class StatementOrders {
       case ReleaseLogReply.Statements _, ReleaseLogReply.Outlines _ ->
           throw new IllegalStateException("an append was answered with statements");
     };
-  }
-
-  private Optional<Outcome.Refused> tooLong(byte[] statement) {
-    return statement.length <= SignedStatement.MAX_BYTES
-            && registry.verified().outgrowsOlderNodes(new SignedStatement(statement))
-        ? gate.refusal(Feature.LONG_RELEASE_LOGS)
-        : Optional.empty();
   }
 
   /** All revoked nodes if this is a valid statement that adds one; otherwise none. */

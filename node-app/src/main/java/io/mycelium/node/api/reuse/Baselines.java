@@ -81,7 +81,7 @@ public final class Baselines {
   }
 
   private boolean areKept() {
-    return gate.isOpen(Feature.BASELINES) || gate.allows(Feature.BASELINES);
+    return gate.allows(Feature.BASELINES);
   }
 
   Current current(NodeId node, ComponentId component, VersionRange range) {

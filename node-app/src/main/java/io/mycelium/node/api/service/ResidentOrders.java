@@ -1,7 +1,6 @@
 package io.mycelium.node.api.service;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentActor;
@@ -165,7 +164,6 @@ public final class ResidentOrders implements Listing {
 
   /** Begins to replace a resident's tasks. */
   public Outcome restart(ResidentName name, RuleChecks checks, Principal who) {
-    checks.checkVersions(Feature.RESTARTS);
     if (asking.untilAnswered(ResidentActor.KEY, name.value(), ResidentCommand.Describe::new)
         instanceof ResidentReply.Description resident) {
       checks.checkAllowed("resident." + name, resident.rule(), who);

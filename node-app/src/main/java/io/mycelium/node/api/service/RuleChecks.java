@@ -1,14 +1,11 @@
 package io.mycelium.node.api.service;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.fleet.api.ApiError;
@@ -23,43 +20,35 @@ import io.mycelium.node.wiring.NodeContext;
 import java.util.Optional;
 
 /**
- * Checks the rule of a resident or a service against the releases, the security policy and the
- * nodes' versions. Calls block, change nothing, and throw their refusals.
+ * Checks the rule of a resident or a service against the releases and the security policy. Calls
+ * block, change nothing, and throw their refusals.
  */
 public final class RuleChecks {
 
   private final ResidentOrders residents;
   private final TaskAdmission policy;
-  private final VersionGate gate;
 
   /** The checks of one node. */
-  public RuleChecks(NodeContext context, PolicyGate policy, VersionGate gate) {
+  public RuleChecks(NodeContext context, PolicyGate policy) {
     EntityClient asking = new EntityClient(context.entities(), context.journal());
     this.residents = new ResidentOrders(asking, context.registry());
     this.policy = new TaskAdmission(policy, PolicyFacts.of(context), asking);
-    this.gate = gate;
   }
 
   /** Checks a resident. */
   public void check(ResidentName name, ResidentRule rule, Principal who) {
-    ofResident(rule.batchSize(), rule.work().onCutOff() instanceof Work.OnCutOff.Offline, gate)
-        .ifPresent(Outcome::orThrow);
+
     checkTasks("resident." + name, rule, who);
   }
 
   /** Checks a service, but not its port. */
   public void check(ServiceName name, ServiceRule rule, Principal who) {
-    ofService(!rule.hosts().isEmpty(), gate).ifPresent(Outcome::orThrow);
+
     ResidentRule tasks = rule.tasks();
     checkTasks("service." + name, tasks, who);
     residents
         .release(tasks)
         .ifPresent(release -> checkOperation(release.declaration(), tasks.work().operation()));
-  }
-
-  /** Refuses a restart, a rollback or its end while some node can't read their events. */
-  void checkVersions(Feature feature) {
-    gate.require(feature);
   }
 
   /** Checks that the principal may start the tasks of a rule, which would have this id. */
@@ -72,17 +61,6 @@ public final class RuleChecks {
     }
     NetworkTask body = new NetworkTask.RunComponent(rule.component(), rule.range(), rule.work());
     policy.refusal(new TaskId(id), body, who).ifPresent(Outcome::orThrow);
-  }
-
-  static Optional<Outcome.Refused> ofService(boolean hasHosts, VersionGate gate) {
-    return hasHosts ? gate.refusal(Feature.HOST_NAMES) : gate.refusal(Feature.SERVICES);
-  }
-
-  public static Optional<Outcome.Refused> ofResident(int batch, boolean offline, VersionGate gate) {
-    if (offline) {
-      return gate.refusal(Feature.OFFLINE_RESIDENTS);
-    }
-    return batch == 1 ? Optional.empty() : gate.refusal(Feature.BATCHED_UPDATES);
   }
 
   private void checkTasks(String id, ResidentRule rule, Principal who) {

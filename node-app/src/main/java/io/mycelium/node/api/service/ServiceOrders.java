@@ -1,7 +1,6 @@
 package io.mycelium.node.api.service;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.service.Scaling;
 import io.mycelium.actors.service.ServiceCommand;
@@ -170,7 +169,6 @@ public final class ServiceOrders {
 
   /** Begins to replace all replicas of a service. */
   public Resource restart(ServiceName name, Principal who) {
-    checks.checkVersions(Feature.RESTARTS);
     checks.checkAllowed("service." + name, described(name).rule().tasks(), who);
     Cause cause = cause(who, "restart-service");
     return order(name, replyTo -> new ServiceCommand.Restart(cause, replyTo));
@@ -178,7 +176,6 @@ public final class ServiceOrders {
 
   /** Begins to return to a version that the service has run; null for the one before. */
   public Resource rollBack(ServiceName name, @Nullable Version version, Principal who) {
-    checks.checkVersions(Feature.SERVICE_ROLLBACKS);
     ServiceReply reply =
         asking.untilAnswered(
             ServiceCommand.KEY,
@@ -194,7 +191,6 @@ public final class ServiceOrders {
 
   /** Ends the rollback of a service. */
   public Resource update(ServiceName name, Principal who) {
-    checks.checkVersions(Feature.SERVICE_ROLLBACKS);
     checks.check(name, described(name).rule(), who);
     Cause cause = cause(who, "update-service");
     return order(name, replyTo -> new ServiceCommand.Update(cause, replyTo));

@@ -1,9 +1,7 @@
 package io.mycelium.node.api.task;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.fleet.api.Outcome;
@@ -11,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Makes sure that the input files of a task are on two nodes before the task is accepted. */
-public record InputFiles(FileStore store, VersionGate gate) {
+public record InputFiles(FileStore store) {
 
   /** Starts the retention of the files anew, or says why the task can't have them. Blocks. */
   Optional<Outcome> refusal(List<TaskFile> files) {
@@ -19,15 +17,12 @@ public record InputFiles(FileStore store, VersionGate gate) {
       return Optional.empty();
     }
     try {
-      boolean hasList = ListedFiles.hasList(files);
-      Optional<Outcome.Refused> tooNew =
-          hasList ? gate.refusal(Feature.FILE_LISTS) : gate.refusal(Feature.INPUT_FILES);
-      if (tooNew.isEmpty() && hasList) {
+      if (ListedFiles.hasList(files)) {
         ListedFiles.keep(files, store);
-      } else if (tooNew.isEmpty()) {
+      } else {
         store.keep(TaskFile.contents(files));
       }
-      return tooNew.map(Outcome.class::cast);
+      return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(
           new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage())));

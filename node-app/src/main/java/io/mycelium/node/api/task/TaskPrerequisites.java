@@ -1,6 +1,5 @@
 package io.mycelium.node.api.task;
 
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.node.NodeActor;
@@ -15,41 +14,33 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.option.TaskOption;
 import io.mycelium.audit.option.TaskOptionTable;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.node.api.entity.EntityClient;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that the fleet has what new work refers to: its options, files and predecessors. */
-public record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
+public record TaskPrerequisites(EntityClient asking, InputFiles inputs, VersionGate gate) {
 
   /** Why the work can't be accepted; empty if it can. Blocks, and renews its files' retention. */
   public Optional<Outcome> refusal(TaskId task, Work work) {
     return refusalOfOptions(work).or(() -> refusalOfInputs(task, work, false));
   }
 
-  /** Refuses the newest options of the work while some node is older than they are. */
+  /** Refuses an option of the work while some node is older than it is. */
   private Optional<Outcome> refusalOfOptions(Work work) {
-    List<TaskOption<?>> set =
-        TaskOptionTable.all().stream().filter(option -> option.text(work).isPresent()).toList();
-    Feature newest =
-        set.stream()
-            .map(TaskOption::feature)
-            .max(Comparator.comparing(Feature::since))
-            .orElse(Feature.BASICS);
-    String names =
-        set.stream()
-            .filter(option -> option.feature().since().equals(newest.since()))
-            .map(TaskOption::name)
-            .sorted()
-            .collect(Collectors.joining(" and "));
-    return inputs
-        .gate()
-        .refusal("a task with the option " + names, newest)
-        .map(Outcome.class::cast);
+    return TaskOptionTable.all().stream()
+        .filter(option -> option.text(work).isPresent())
+        .flatMap(option -> refusalOf(option).stream())
+        .findFirst();
+  }
+
+  private Optional<Outcome> refusalOf(TaskOption<?> option) {
+    return option
+        .feature()
+        .flatMap(feature -> gate.refusal("a task with the option " + option.name(), feature));
   }
 
   /** The same for a retry, whose work has the files of the predecessors that it has heard of. */

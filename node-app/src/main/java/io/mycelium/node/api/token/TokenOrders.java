@@ -2,13 +2,11 @@ package io.mycelium.node.api.token;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenCommand;
 import io.mycelium.actors.token.TokenHash;
 import io.mycelium.actors.token.TokenReply;
 import io.mycelium.actors.token.TokenState;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
@@ -23,7 +21,6 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,19 +38,13 @@ public final class TokenOrders implements RemoteApi.TokenControl {
   private final EntityClient asking;
   private final FleetTokens file;
   private final SecureRandom random;
-  private final VersionGate gate;
   private final ReentrantLock refreshing = new ReentrantLock();
   private volatile Set<String> revoked = Set.of();
   private volatile TokenReply.Current last = new TokenReply.Current(List.of(), NO_REVISION);
 
   /** Orders of a node whose machine has this copy. */
   public TokenOrders(
-      Entities entities,
-      JournalReader journal,
-      FleetTokens file,
-      VersionGate gate,
-      SecureRandom random) {
-    this.gate = gate;
+      Entities entities, JournalReader journal, FleetTokens file, SecureRandom random) {
     this.asking = new EntityClient(entities, journal);
     this.file = file;
     this.random = random;
@@ -151,14 +142,6 @@ public final class TokenOrders implements RemoteApi.TokenControl {
   }
 
   private Outcome issue(Principal owner, Cause cause, String whyNot) {
-    // An older node would take the token for one without limits.
-    Optional<Outcome.Refused> tooNew =
-        owner.equals(new Principal(owner.name(), owner.role()))
-            ? Optional.empty()
-            : gate.refusal(Feature.LIMITED_TOKENS);
-    if (tooNew.isPresent()) {
-      return tooNew.get();
-    }
     String text = FleetTokens.newText(random);
     ApiToken token = new ApiToken(owner, ApiToken.hash(text));
     return order(List.of(hash(token)), List.of(), cause).contains(token)

@@ -3,15 +3,10 @@ package io.mycelium.node.api.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.audit.views.VersionGate;
-import io.mycelium.fleet.api.NodeNames;
-import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.context.MemoryStore;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -90,17 +85,5 @@ final class HostNameLockTest {
 
     assertThatThrownBy(() -> lock.holding(slowCheck, () -> "stored")).hasMessageContaining(BUSY);
     assertHeld();
-  }
-
-  @Test
-  void hostNames_waitForTheLastNode_butOtherServicesDoNot() {
-    VersionGate gate =
-        new VersionGate(
-            () -> List.of(new Resource("old", Map.of("state", "up", "version", "0.2.0"))),
-            () -> NodeNames.NONE);
-
-    assertThat(RuleChecks.ofService(false, gate)).isEmpty();
-    assertThat(RuleChecks.ofService(true, gate).orElseThrow().message())
-        .contains("a host name needs version 0.3.0", "old (up) has 0.2.0");
   }
 }
