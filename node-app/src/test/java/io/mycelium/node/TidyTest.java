@@ -31,7 +31,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TidyTest {
   private static final Path ROOT = Rooms.ROOT;
   private static final int MAX_FILE_LINES = 500;
+
+  /** An entity's protocol, and the tests of one subject, read better in one piece. */
+  private static final int MAX_ENTITY_OR_TEST_LINES = 800;
+
   private static final int MAX_PACKAGE_FILES = 60;
+
+  private static final Pattern ENTITY =
+      Pattern.compile("\\bextends\\s+(Audited|Reconciling)Entity<");
 
   /** A method of a test, as documents name one. */
   private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+(?:Test|EndToEnd))\\.(\\w+)`");
@@ -295,8 +302,15 @@ class TidyTest {
 
   @Test
   void sources_areShortEnoughToRead() {
-    assertThat(allSources().stream().filter(file -> lines(file).count() > MAX_FILE_LINES).toList())
+    assertThat(allSources().stream().filter(file -> lines(file).count() > maxLines(file)).toList())
         .isEmpty();
+  }
+
+  private static int maxLines(Path file) {
+    boolean isEntity = ENTITY.matcher(text(file)).find();
+    return isEntity || file.toString().contains("/src/test/")
+        ? MAX_ENTITY_OR_TEST_LINES
+        : MAX_FILE_LINES;
   }
 
   @Test

@@ -218,7 +218,6 @@ public final class ReleaseLog {
     return state.history().lastIndex();
   }
 
-
   /** The tree head, which identifies the whole log. */
   public TreeHead head() {
     return state.history().head();
