@@ -7,7 +7,6 @@ import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.fleet.api.NodeNames;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -85,7 +84,7 @@ final class DemandsTest {
   }
 
   @Test
-  void annex_isReadBack_andLeftOutForOlderReaders() throws IOException {
+  void annex_isReadBack() throws IOException {
     log.annex =
         new ExportAnnex(
             new NodeNames(Map.of("a".repeat(64), "node-1")),
@@ -96,9 +95,5 @@ final class DemandsTest {
     try (ExportReader reader = ExportReader.open(file)) {
       assertThat(reader.header().annex()).isEqualTo(log.annex);
     }
-    assertThat(
-            Files.readAllBytes(
-                log.export(new ExportOrder(ExportOrder.Format.NATIVE_1, null, null, false))))
-        .startsWith(ExportFile.BEGIN);
   }
 }

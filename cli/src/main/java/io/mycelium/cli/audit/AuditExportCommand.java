@@ -52,7 +52,7 @@ final class AuditExportCommand extends FleetCommand {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "native (the default); native-1 for readers of release 0.1.0; or, for other tools, jsonl or csv, which can't be verified.")
+          "native (the default) or, for other tools, jsonl or csv, which can't be verified.")
   private String format = "native";
 
   @Option(

@@ -31,8 +31,7 @@ public record ExportOrder(
   public enum Format {
     /** Can be verified and replayed. */
     NATIVE("application/octet-stream"),
-    /** The same for the readers of release 0.1.0, without the names of nodes and the SBOMs. */
-    NATIVE_1("application/octet-stream"),
+
     /** The checkpoints and digests that a witness needs, without any event. */
     DIGESTS("application/octet-stream"),
     /** A JSON object for each event. */
@@ -54,8 +53,7 @@ public record ExportOrder(
           .orElseThrow(
               () ->
                   new IllegalArgumentException(
-                      "format '%s' is none of native, jsonl, csv, native-1, digests"
-                          .formatted(name)));
+                      "format '%s' is none of native, jsonl, csv, digests".formatted(name)));
     }
 
     /** The format's media type. */
@@ -65,7 +63,7 @@ public record ExportOrder(
 
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 
