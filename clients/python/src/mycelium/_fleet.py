@@ -208,7 +208,7 @@ class Fleet:
             "rerun": step_names(rerun),
             "keep-going": bool(keep_going),
         }
-        # The runner 0.1.0 would ignore the options beside "text".
+        # A repeated id needs the same body, so these names stay as earlier clients sent them.
         field, versions = ("strict-text", "[0.2.0,)") if any(options.values()) else ("text", "*")
         extras = options | {"empty-folders": empty_folders(paths)}
         args = {field: text} | {name: value for name, value in extras.items() if value}

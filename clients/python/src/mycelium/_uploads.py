@@ -14,7 +14,7 @@ from ._progress import Listener, Meter
 
 _MAX_GROUP_FILES = 256
 _MAX_GROUP_BYTES = 512 << 10
-# The largest file of a fleet before 0.4.0. A larger one is hashed only if it may fit.
+# A larger file is hashed only after the fleet has said that it fits.
 _UNCHECKED_BYTES = 10 << 30
 
 
@@ -102,7 +102,7 @@ class Upload:
             self._api.post(route("file-groups"), {"contents": contents})
 
     def _in_parts(self, name: str, source: BinaryIO) -> File:
-        self._require_room(name, source.seek(0, io.SEEK_END))
+        self._require_room(source.seek(0, io.SEEK_END))
         digest = hashlib.sha256()
         source.seek(0)
         while chunk := source.read(CHUNK_BYTES):
@@ -112,18 +112,9 @@ class Upload:
         self._send(file, source)
         return file
 
-    def _require_room(self, name: str, size: int) -> None:
-        if size <= _UNCHECKED_BYTES:
-            return
-        try:
+    def _require_room(self, size: int) -> None:
+        if size > _UNCHECKED_BYTES:
             self._api.post(route("file-room", size))
-        except RefusedError as e:
-            if e.code not in ("not-found", "method-not-allowed"):
-                raise
-            raise RefusedError(
-                f"{name} has {size} bytes; a file of more than 10 GiB needs version 0.4.0 on every"
-                " node, so upgrade the fleet or split the file"
-            ) from None
 
     def _send(self, file: File, source: BinaryIO) -> None:
         """Each answer names the offset to continue at, also that of another node."""

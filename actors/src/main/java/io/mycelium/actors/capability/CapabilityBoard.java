@@ -46,7 +46,7 @@ public final class CapabilityBoard {
     return Optional.ofNullable(offers.get(node));
   }
 
-  /** The disk of a node; empty until it has reported it, and before version 0.3.0. */
+  /** The disk of a node; empty until it has reported it. */
   public Optional<NodeDisk> diskOf(NodeId node) {
     return offerOf(node).map(NodeOffer::disk);
   }

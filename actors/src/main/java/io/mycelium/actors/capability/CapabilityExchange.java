@@ -14,7 +14,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
-import org.jspecify.annotations.Nullable;
 
 /** One actor on each node, which tells the others its capabilities and collects theirs. */
 public final class CapabilityExchange {
@@ -28,12 +27,9 @@ public final class CapabilityExchange {
     /** Asks for a {@link Report}. */
     record Ask(ActorRef<Message> replyTo) implements Message {}
 
-    /** The capabilities of the sender's node; a node of version 0.1.0 sends no offer. */
+    /** The capabilities of the sender's node, and its offer. */
     record Report(
-        NodeId node,
-        List<Capability> capabilities,
-        ActorRef<Message> from,
-        @Nullable NodeOffer offer)
+        NodeId node, List<Capability> capabilities, ActorRef<Message> from, NodeOffer offer)
         implements Message {}
   }
 
@@ -131,9 +127,7 @@ public final class CapabilityExchange {
 
   private void note(Message.Report report) {
     board.put(report.node(), report.capabilities());
-    if (report.offer() != null) {
-      board.putOffer(report.node(), report.offer());
-    }
+    board.putOffer(report.node(), report.offer());
   }
 
   private void reportChange() {

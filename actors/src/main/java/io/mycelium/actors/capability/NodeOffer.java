@@ -10,12 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param milliCpus the thousandths of processors that tasks may reserve
  * @param claimedMilliCpus the thousandths that attempts on the node hold or wait for
- * @param disk null from a node before version 0.3.0
- * @param programBytes the memory with which one more program would start at once; 0 from such a
- *     node
+ * @param disk null if it is unknown
+ * @param programBytes the memory with which one more program would start at once
  * @param certificateEndMs when its certificate expires; 0 if it does not tell
- * @param maxTaskBytes the memory for programs that services and residents leave; 0 from a node
- *     before version 0.4.0
+ * @param maxTaskBytes the memory for programs that services and residents leave
  */
 public record NodeOffer(
     List<String> labels,

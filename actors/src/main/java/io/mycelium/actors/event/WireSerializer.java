@@ -16,7 +16,7 @@ import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 /**
  * Writes each {@link WireMessage} as CBOR, with its {@link WireNames name} as the manifest. Once
  * the sender's {@link HybridClock} has a reading, a second CBOR item follows: the array of its
- * milliseconds and counter. Release 0.1.0 ignores that item.
+ * milliseconds and counter.
  */
 public final class WireSerializer extends SerializerWithStringManifest {
   /** The serializer id. It is sent with every message, so it must never change. */

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /** One actor on each member, which reserves indexes of the feed for the others. */
 public final class FeedReserver {
-  /** Members of version 0.2.0 register none, so they are never asked. */
+  /** The receptionist key of all reservers. */
   public static final ServiceKey<Reserve> KEY = ServiceKey.create(Reserve.class, "feed-reserver");
 
   /** So many events of an entity, from a sequence number on. */

@@ -151,7 +151,7 @@ public final class FleetDecisions {
 
   /**
    * Designates a dedicated sclerotium again if its {@code NodeActor} lost that kind at a restart,
-   * as in release 0.1.0. Only a new term changes the kind there.
+   * as a journal of release 0.1.0 may record. Only a new term changes the kind there.
    */
   static List<FleetEvent> forgotten(FleetState state, NodeId node, NodeKind kind, long term) {
     return state

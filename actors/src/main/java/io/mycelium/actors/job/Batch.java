@@ -45,7 +45,7 @@ public record Batch(String request, long timeLimitMs, byte[] input, List<Member>
     return read(json, Batch.class);
   }
 
-  /** Reads the result of a batch. A node of version 0.2.0 returns any bytes, which are none. */
+  /** Reads the result of a batch. Bytes of another form, which 0.2.0 has stored, give none. */
   public static List<Outcome> outcomes(byte[] json) {
     try {
       return Stream.ofNullable(read(json, Outcome[].class))

@@ -21,7 +21,7 @@ public sealed interface KeyValueReply extends WireMessage {
    * A page of entries.
    *
    * @param more whether the next page starts after the last key
-   * @param usage only with an empty page, and not from a node of version 0.2.0
+   * @param usage only with an empty page
    */
   record Entries(List<KeyValueEntry> entries, boolean more, @Nullable Usage usage)
       implements KeyValueReply {

@@ -23,7 +23,7 @@ public record NodeRoom(Work work, List<ReleaseFacts> releases, long inputBytes, 
         view);
   }
 
-  /** A node's disk space for files. A node older than 0.3.0 reports it only in its card. */
+  /** A node's disk space for files. Until the node has reported it, its card's figure counts. */
   public long diskBytes(NodeFacts node) {
     return view.capabilities()
         .diskOf(node.node())

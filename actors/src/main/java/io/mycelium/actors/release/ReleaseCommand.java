@@ -9,7 +9,6 @@ import io.mycelium.runtime.version.RolloutPlan;
 import io.mycelium.runtime.version.UpdatePolicy;
 import io.mycelium.runtime.version.Waves;
 import java.util.List;
-import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -57,10 +56,6 @@ public sealed interface ReleaseCommand extends WireMessage {
   record StartRollout(
       Version to, RolloutPlan plan, Waves waves, Cause cause, ActorRef<ReleaseReply> replyTo)
       implements ReleaseCommand {
-    /** Nodes with an older program send no waves. */
-    public StartRollout {
-      waves = Objects.requireNonNullElse(waves, Waves.NONE);
-    }
 
     /** A rollout without waves. */
     public StartRollout(Version to, RolloutPlan plan, Cause cause, ActorRef<ReleaseReply> replyTo) {

@@ -2,7 +2,6 @@ package io.mycelium.actors.service;
 
 import io.mycelium.actors.event.WireMessage;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The replies of {@link ServiceActor}. */
 public sealed interface ServiceReply extends WireMessage {
@@ -23,8 +22,8 @@ public sealed interface ServiceReply extends WireMessage {
    *
    * @param reason why it is not running as the rule asks; empty if it is
    * @param addresses HOST:PORT of the members that listen
-   * @param stopped the last replicas that have stopped; null from a node of version 0.2.0
-   * @param undrained the addresses of the members that are not drained; null from that version too
+   * @param stopped the last replicas that have stopped
+   * @param undrained the addresses of the members that are not drained
    */
   record Description(
       String name,
@@ -35,8 +34,8 @@ public sealed interface ServiceReply extends WireMessage {
       long connections,
       List<String> addresses,
       List<Replica> replicas,
-      @Nullable List<Replica.Stopped> stopped,
-      @Nullable List<String> undrained)
+      List<Replica.Stopped> stopped,
+      List<String> undrained)
       implements ServiceReply {}
 
   /** The status of a service: the first of these that applies. */

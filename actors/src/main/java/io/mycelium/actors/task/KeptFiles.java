@@ -20,8 +20,8 @@ public final class KeptFiles {
         state instanceof TaskState.Known known
             ? known.order().logs().stream().filter(each -> each.attempt() == attempt).toList()
             : List.of();
-    // INVARIANT: the last such event of an attempt names its log. Readers, and those of version
-    // 0.2.0 too, do not look at the file's name.
+    // INVARIANT: the last such event of an attempt names its log. Readers do not look at the
+    // file's name.
     return earlier.stream().distinct().count() == 1 ? List.of(kept, earlier.getFirst()) : List.of();
   }
 

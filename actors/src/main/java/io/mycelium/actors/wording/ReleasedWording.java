@@ -58,9 +58,4 @@ public final class ReleasedWording {
   public static boolean lacksRelease(String refusal, ComponentId component) {
     return refusal.startsWith("component %s has no release in ".formatted(component));
   }
-
-  /** Whether the refusal of a joining machine asks for the ports of a member. */
-  public static boolean needsPorts(String refusal) {
-    return refusal.contains("send three ports");
-  }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The usage of an attempt as it is shown. */
 public final class UsageView {
   private static final String UNMEASURED =
-      "not measured, as in a Java task, in a batch, beside an older node, or after a time limit or a restart";
+      "not measured, as in a Java task, in a batch, or after a time limit or a restart";
 
   private UsageView() {}
 

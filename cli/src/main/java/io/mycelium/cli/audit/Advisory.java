@@ -79,13 +79,7 @@ record Advisory(
         bundles.add(bundle);
       }
     }
-    if (known.searchable().isEmpty()) {
-      UnknownBundleFacts all =
-          new UnknownBundleFacts(
-              "any bundle",
-              "a node before 0.4.0 does not compare SBOMs with the files of bundles: upgrade it");
-      bundles.add(Resource.of(all.bundle(), all));
-    }
+
     return bundles;
   }
 

@@ -15,7 +15,6 @@ import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FileTransfers;
-import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
 import io.mycelium.fleet.routes.AuditApi.Explanation;
 import io.mycelium.fleet.routes.AuditApi.Lineage;
@@ -75,10 +74,7 @@ final class AuditWhyCommand extends QueryCommand {
   public Integer call() {
     time = source.covered(time);
     JsonNode answer = source.ask(checked(this::query));
-    if (all && !answer.has("lineage")) {
-      throw new RefusedException(
-          "this node is too old for --all; upgrade it, or query an export with --file");
-    }
+
     return answer(answer, () -> text(answer));
   }
 

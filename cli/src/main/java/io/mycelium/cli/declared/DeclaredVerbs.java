@@ -8,7 +8,6 @@ import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.extension.Command;
 import io.mycelium.distribution.extension.Extension;
-import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
@@ -58,12 +57,7 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
     } catch (WardenException e) {
       return failed(new RefusedException(OperatorWords.of(e), e));
     } catch (RefusedException e) {
-      return failed(
-          ApiError.NOT_FOUND.caused(e)
-              ? new RefusedException(
-                  "the node runs an older version, which has no commands of components; name an upgraded node with --node or --url, or use the command line of that version",
-                  e)
-              : e);
+      return failed(e);
     }
   }
 

@@ -88,10 +88,7 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
     try {
       var _ = warden.get().order("copy-journal", "", status);
     } catch (WardenException e) {
-      throw new WardenException(
-          "the journal was not copied: %s; if the warden is older than this program, restart it with 'mycelium down' and 'up'"
-              .formatted(e.getMessage()),
-          e);
+      throw new WardenException("the journal was not copied: " + e.getMessage(), e);
     }
   }
 

@@ -55,7 +55,7 @@ public final class DescribeCommand extends FleetCommand {
         }
       }
     } catch (RefusedException _) {
-      // An older node lacks the routes, and an item of a batch is no task. The other facts stand.
+      // An item of a batch is no task. The other facts stand.
     }
   }
 }

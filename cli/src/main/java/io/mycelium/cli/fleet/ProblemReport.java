@@ -1,11 +1,9 @@
 package io.mycelium.cli.fleet;
 
-import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.Durations;
-import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Instant;
 import java.util.List;
@@ -21,15 +19,9 @@ final class ProblemReport {
 
   /** Asks for the problems. */
   static List<Problem> ask(ApiClient client) {
-    try {
-      return client.send(ResourcesApi.all(ResourceKind.PROBLEMS)).items().stream()
-          .map(item -> item.as(Problem.class))
-          .toList();
-    } catch (RefusedException e) {
-      throw ApiError.NOT_FOUND.caused(e)
-          ? new RefusedException("the node that was asked is older than 0.3.0; upgrade it", e)
-          : e;
-    }
+    return client.send(ResourcesApi.all(ResourceKind.PROBLEMS)).items().stream()
+        .map(item -> item.as(Problem.class))
+        .toList();
   }
 
   /** The first problems, each with its remedy in a line of its own. */

@@ -74,8 +74,7 @@ public final class RestartCommand extends FleetCommand {
   private RestartPlan check(WardenClient warden, RestartOrder order) {
     note("checking the versions and the settings");
     Optional<RunningUnit> unit = RunningUnit.withMainProcess(warden.state().pid());
-    RestartPlan plan =
-        warden.restartPlan().orElseThrow(() -> new WardenException(RestartRules.ofOldWarden(unit)));
+    RestartPlan plan = warden.restartPlan();
     Optional<String> refusal =
         RestartRules.refusal(plan, unit, ProgramVersion.CURRENT.toString(), force);
     if (refusal.isPresent()) {

@@ -12,13 +12,6 @@ final class RestartRules {
 
   private RestartRules() {}
 
-  /** The refusal for a warden that does not know the command. */
-  static String ofOldWarden(Optional<RunningUnit> unit) {
-    return "the running warden is older than 0.4.0, and can't keep its programs; this once, "
-        + unit.map(RestartRules::renew).orElse("run 'mycelium down' and 'mycelium up --detach'")
-        + DRAIN;
-  }
-
   /**
    * Empty if a program of this version may replace the warden.
    *
@@ -45,7 +38,7 @@ final class RestartRules {
     return force || plan.silent().isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "the warden got no answer from %s, which may be frozen or older than 0.4.0; try again, or add --force, with which the work there may start again"
+            "the warden got no answer from %s, which may be frozen; try again, or add --force, with which the work there may start again"
                 .formatted(String.join(", ", plan.silent())));
   }
 

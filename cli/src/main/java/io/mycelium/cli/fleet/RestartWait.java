@@ -50,7 +50,7 @@ record RestartWait(Path data, ProcessMark old, ProcessMark starter, RestartPlan.
   }
 
   private void requireThisInstallation(WardenClient warden) {
-    String home = warden.restartPlan().map(RestartPlan::home).orElse("an older version");
+    String home = warden.restartPlan().home();
     if (!home.equals(System.getenv("MYCELIUM_HOME"))) {
       throw new RefusedException(
           "this program has not started, so the machine runs %s again; see %s"

@@ -1,6 +1,5 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
@@ -19,9 +18,8 @@ final class Erasing {
    * Returns the exit code.
    *
    * @param what the kind and the name of the work
-   * @param ifOlder sentences on what a member before 0.4.0 does not erase
    */
-  static int run(FleetCommand verb, Call<?, Resource> request, String what, String... ifOlder) {
+  static int run(FleetCommand verb, Call<?, Resource> request, String what) {
     ApiClient client = verb.fleet.client();
     Resource answer =
         verb.withProgress(
@@ -60,11 +58,7 @@ final class Erasing {
               .formatted(verb.fleet.names().nameOfId().getOrDefault(node, node)));
     }
     lines.addAll(facts.outOfReach());
-    // Only a member before 0.4.0 leaves this list empty.
-    if (facts.outOfReach().isEmpty()) {
-      lines.addAll(List.of(ifOlder));
-      lines.add(Erasure.BACKUPS);
-    }
+
     return verb.done(answer, String.join("\n", lines));
   }
 

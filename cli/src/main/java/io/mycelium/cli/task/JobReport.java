@@ -182,7 +182,7 @@ final class JobReport {
                 return true;
               });
     } catch (RefusedException _) {
-      // An older node is asked for each task.
+      // The request for each task reports the failure, or outlasts it.
     }
     return tasks.stream()
         .map(

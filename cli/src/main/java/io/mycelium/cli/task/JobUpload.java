@@ -82,7 +82,7 @@ final class JobUpload {
     } catch (UndecidedException e) {
       return pages;
     } catch (RefusedException e) {
-      // An older fleet needs the files first. Any other refusal comes again after the upload.
+      // A refusal that lasts comes again after the upload.
       return List.of();
     }
   }

@@ -171,7 +171,7 @@ record OutputFolder(
                         && !contents.containsKey(file.digest()))
             .toList();
     if (!small.isEmpty()) {
-      // An older node has no groups, and the download of each file reports any other failure.
+      // The download of each file reports a failure.
       EarlierWork.find(() -> transfers.contents(small))
           .orElse(List.of())
           .forEach(content -> contents.put(Digest.of(content).hex(), content));

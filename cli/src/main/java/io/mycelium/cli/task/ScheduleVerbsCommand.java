@@ -85,8 +85,7 @@ public final class ScheduleVerbsCommand extends CommandGroup {
     return Erasing.run(
         verb,
         SchedulesApi.ERASE_SCHEDULE.at(name).query("all", all ? true : null),
-        "schedule " + name,
-        "if 'schedule add' of 0.4.0 has checked its pipelines, those tasks stay, because this member runs an older version; repeat the command after the upgrade");
+        "schedule " + name);
   }
 
   private static Optional<ScheduleFacts> describe(FleetOptions fleet, String name) {

@@ -27,15 +27,12 @@ final class AdvisoryTest {
 
   @ParameterizedTest
   @CsvSource({"deb/debian/a,0", "npm/a,1", "golang/a,1", "generic/a,1"})
-  void image_isUndecided_forATypeThatWasNotSearched_andForAllOnAnOlderNode(
-      String name, int bundles) {
+  void image_isUndecided_forATypeThatWasNotSearched(String name, int bundles) {
     List<Advisory> asked = List.of(Advisory.typed("pkg:deb/b"), Advisory.typed("pkg:" + name));
     Resource image = Resource.of("a", new AuditApi.UnknownBundleFacts("a", "", List.of("deb")));
     var current = new AuditApi.Libraries(List.of(), List.of(image), List.of(), Sboms.SEARCHED);
-    var older = new AuditApi.Libraries(List.of(), List.of(), List.of());
 
     assertThat(Advisory.unsearched(asked, current)).hasSize(bundles);
-    assertThat(Advisory.unsearched(asked, older)).hasSize(1);
   }
 
   @ParameterizedTest

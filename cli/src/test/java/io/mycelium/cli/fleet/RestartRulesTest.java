@@ -32,14 +32,6 @@ final class RestartRulesTest {
   }
 
   @Test
-  void oldWarden_getsTheRemedyOfItsStart() {
-    assertThat(RestartRules.ofOldWarden(UNIT))
-        .contains("autostart enable")
-        .doesNotContain("--detach");
-    assertThat(RestartRules.ofOldWarden(Optional.empty())).contains("up --detach");
-  }
-
-  @Test
   void version_mustBeNextToThatOfEveryNode() {
     assertThat(forced(plan(Mode.SUPERVISED), "0.4.1")).isEmpty();
     assertThat(forced(plan(Mode.SUPERVISED), "0.5.0")).contains("0.5.0", "0.3.0");

@@ -41,13 +41,7 @@ public record LeaseFiles(Path folder) {
    * @param pid the process id of this node's JVM; 0 if it has none
    */
   public boolean isCopied(NodeLease lease, long pid) {
-    if (lease.pid() == pid) {
-      return false;
-    }
-    // The leases of version 0.2.0 have the node's id alone.
-    return lease.node().contains(SEPARATOR)
-        ? !lease.node().endsWith(owner(""))
-        : ProcessHandle.of(lease.pid()).isPresent();
+    return lease.pid() != pid && !lease.node().endsWith(owner(""));
   }
 
   /** The leases of exited JVMs from when this folder had another path, given without links. */

@@ -33,8 +33,8 @@ public @interface Field {
   /** Whether the record is only in requests, also as a part, and so has no unknown fields. */
   boolean closed() default false;
 
-  /** Whether a list is left out while it is empty, because older nodes refuse the field. */
-  boolean added() default false;
+  /** Whether a list is left out while it is empty. */
+  boolean omitEmpty() default false;
 
   /** The least number; it counts only with {@link #max}. */
   long min() default 0;

@@ -76,7 +76,7 @@ public final class Records {
 
   /** A missing number is read as 0, so a 0 that the field does not allow is written as missing. */
   private static boolean isUnset(Member member, Object value) {
-    if (member.field().added()) {
+    if (member.field().omitEmpty()) {
       return value.equals(List.of());
     }
     return value.equals(0)

@@ -39,7 +39,7 @@ public final class FileTransfers {
   /** The largest file, 1 TiB. */
   public static final long MAX_BYTES = 1L << 40;
 
-  /** The largest file of a fleet before 0.4.0. A larger one is hashed only if it may fit. */
+  /** A larger file is hashed only after the fleet has said that it fits. */
   private static final long UNCHECKED_BYTES = 10L << 30;
 
   /** How often a transfer is tried in a row without getting further. */
@@ -164,19 +164,8 @@ public final class FileTransfers {
 
   private void requireRoom(Path file) {
     long size = file.toFile().length();
-    if (size <= UNCHECKED_BYTES) {
-      return;
-    }
-    try {
+    if (size > UNCHECKED_BYTES) {
       var _ = fleet.send(FilesApi.CHECK_FILE_ROOM.at(size));
-    } catch (RefusedException e) {
-      if (ApiError.NOT_FOUND.caused(e) || ApiError.METHOD_NOT_ALLOWED.caused(e)) {
-        throw new RefusedException(
-            "%s has %d bytes; a file of more than 10 GiB needs version 0.4.0 on every node, so upgrade the fleet or split the file"
-                .formatted(file, size),
-            e);
-      }
-      throw e;
     }
   }
 

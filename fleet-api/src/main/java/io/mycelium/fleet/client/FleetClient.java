@@ -1,6 +1,5 @@
 package io.mycelium.fleet.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.FeedPage;
@@ -305,10 +304,7 @@ public final class FleetClient {
   }
 
   private Task post(TaskSubmission task, Duration wait) {
-    JsonNode answer = api.json(waiting(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)), wait));
-    // A node of version 0.1.0 does not wait, and answers without the details.
-    Task known = new Task(answer);
-    return answer.path("facts").has("operation") ? known : get(idOf(task, known), Duration.ZERO);
+    return new Task(api.json(waiting(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)), wait)));
   }
 
   /** With the option {@code reuse}, the fleet chooses the id. */

@@ -113,7 +113,7 @@ record GroupedUpload(ApiClient fleet, List<Path> files, IntFunction<Listener> li
             .forEach(missing::remove);
       }
     } catch (RefusedException _) {
-      // An older node has no groups. Single uploads also outlast a fault, or else report it.
+      // Single uploads outlast a fault, or else report it.
     }
     return missing.keySet();
   }

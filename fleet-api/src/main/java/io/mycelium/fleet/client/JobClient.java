@@ -113,7 +113,7 @@ public final class JobClient {
   }
 
   /**
-   * Passes on the results of many items, with few requests. Nodes before 0.3.0 refuse it.
+   * Passes on the results of many items, with few requests.
    *
    * @param numbers the items, counted from 1
    * @param withContents whether small output files are included

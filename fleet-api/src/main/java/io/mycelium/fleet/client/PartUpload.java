@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The upload of one file in parts. On a fast link, several parts are under way at once, until one
- * fails or is ignored: a node before 0.3.0 ignores a part that has overtaken another.
+ * fails or is ignored.
  */
 final class PartUpload {
   private static final int PARTS_AT_ONCE = 4;

@@ -207,8 +207,7 @@ public final class AuditApi {
   public static final Operation<Void, byte[]> EXPORT_LOG =
       API.get("/v1/audit/export", "exportLog", Body.BYTES, "The event log as a file")
           .with(
-              query(
-                  "format", String.class, "native (the default), native-1, digests, jsonl or csv"),
+              query("format", String.class, "native (the default), digests, jsonl or csv"),
               query(
                   "sizes",
                   String.class,
@@ -363,8 +362,7 @@ public final class AuditApi {
       List<String> purls,
       @Field(of = UnknownBundleFacts.class) List<Resource> unknown,
       @Field(required = true) List<String> notes,
-      @Field("The types of package that this version searches images for; left out before 0.4.0")
-          List<String> searchable)
+      @Field("The types of package that this version searches images for") List<String> searchable)
       implements ApiRecord {
     /** The answer of a node that does not say what images were searched for. */
     public Libraries(List<String> purls, List<Resource> unknown, List<String> notes) {
@@ -404,8 +402,7 @@ public final class AuditApi {
       @Field("How the stay ended, and whether that is proven") String end,
       long attempts,
       List<String> tasks,
-      @Field("Whether further items or steps may have used it; left out before 0.4.0")
-          boolean incomplete)
+      @Field("Whether further items or steps may have used it") boolean incomplete)
       implements ApiRecord {}
 
   /** The nodes that did not answer. */

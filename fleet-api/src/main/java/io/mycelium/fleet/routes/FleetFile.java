@@ -25,7 +25,7 @@ public record FleetFile(
   static final String OPTIONS = "The options of its tasks; each is a string or a list of strings";
   static final String ON = "all, sclerotia, zone=ZONE or node=NODE,...";
 
-  /** Leaves out an empty section of webhooks, since older nodes refuse the field. */
+  /** Leaves out an empty section of webhooks. */
   public FleetFile {
     webhooks = webhooks == null || webhooks.isEmpty() ? null : webhooks;
   }
@@ -81,7 +81,7 @@ public record FleetFile(
       @Field(orElse = "" + ServicesApi.DEFAULT_CONNECTIONS) int connections,
       @Field(orElse = "\"" + ServicesApi.DEFAULT_IDLE + "\"") String idle,
       @Field(orElse = "\"" + ServicesApi.DEFAULT_DRAIN_TIMEOUT + "\"") String drainTimeout,
-      @Field(added = true, value = ServicesApi.HOSTS) List<String> hosts)
+      @Field(omitEmpty = true, value = ServicesApi.HOSTS) List<String> hosts)
       implements ApiRecord, TaskFields {
 
     /** A service without host names. */
@@ -180,41 +180,10 @@ public record FleetFile(
       @Field(value = JobsApi.PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL) int parallel,
       @Field(name = "notify", value = NotifyApi.OF_RUNS) @Nullable String webhook)
       implements ApiRecord, TaskFields {
-    /**
-     * Treats an empty webhook as none, since older nodes refuse the field. A compact constructor
-     * would lose the array's {@code @Nullable} in the class file.
-     */
-    public ScheduleEntry(
-        String component,
-        String operation,
-        String versions,
-        @Nullable JsonNode input,
-        byte @Nullable [] inputBase64,
-        Map<String, JsonNode> options,
-        String cron,
-        String timeZone,
-        String overlap,
-        String missed,
-        @Nullable Boolean paused,
-        List<NamedFile> files,
-        List<String> pages,
-        int parallel,
-        @Nullable String webhook) {
-      this.component = component;
-      this.operation = operation;
-      this.versions = versions;
-      this.input = input;
-      this.inputBase64 = inputBase64;
-      this.options = options;
-      this.cron = cron;
-      this.timeZone = timeZone;
-      this.overlap = overlap;
-      this.missed = missed;
-      this.paused = paused;
-      this.files = files;
-      this.pages = pages;
-      this.parallel = parallel;
-      this.webhook = "".equals(webhook) ? null : webhook;
+    /** Null for none, also if the field was missing and so is read as empty. */
+    @Override
+    public @Nullable String webhook() {
+      return "".equals(webhook) ? null : webhook;
     }
 
     /** A schedule without a webhook. */
@@ -262,7 +231,7 @@ public record FleetFile(
       @Field(orElse = "true", value = NotifyApi.PROBLEMS) boolean problems,
       @Field(NotifyApi.HEARTBEAT) @Nullable String heartbeat)
       implements ApiRecord {
-    /** Leaves out an empty heartbeat, because older nodes refuse the field. */
+    /** Treats an empty heartbeat as none, since a missing field is read as empty. */
     public WebhookEntry {
       heartbeat = "".equals(heartbeat) ? null : heartbeat;
     }

@@ -30,7 +30,7 @@ public final class JobsApi {
   /** The most open items that a job may name. */
   public static final int MAX_PARALLEL = 1_000;
 
-  /** The fewest open items of a job that names no number, and all of them on version 0.2.0. */
+  /** The fewest open items of a job that names no number. */
   public static final int DEFAULT_PARALLEL = 16;
 
   /** Names no number of open items, so that it follows the fleet's processors. */
@@ -210,7 +210,7 @@ public final class JobsApi {
               "Whether the items' files may still be missing; an item then waits up to a day for them")
           @Nullable Boolean uploading)
       implements ApiRecord {
-    /** Treats an empty webhook as none, since older nodes refuse the field. */
+    /** Treats an empty webhook as none, since a missing field is read as empty. */
     public JobBody {
       webhook = "".equals(webhook) ? null : webhook;
     }

@@ -74,7 +74,7 @@ public final class NotifyApi {
       @Field(orElse = "false", value = "Changes a webhook of this name") boolean replace,
       @Field(HEARTBEAT) @Nullable String heartbeat)
       implements ApiRecord {
-    /** Leaves out an empty heartbeat, because older nodes refuse the field. */
+    /** Treats an empty heartbeat as none, since a missing field is read as empty. */
     public WebhookBody {
       heartbeat = "".equals(heartbeat) ? null : heartbeat;
     }

@@ -87,7 +87,7 @@ public final class SchedulesApi {
           List<String> pages,
       @Field(name = "notify", value = NotifyApi.OF_RUNS) @Nullable String webhook)
       implements ApiRecord {
-    /** Treats an empty webhook as none, since older nodes refuse the field. */
+    /** Treats an empty webhook as none, since a missing field is read as empty. */
     public ScheduleBody {
       webhook = "".equals(webhook) ? null : webhook;
     }

@@ -109,7 +109,7 @@ public final class ServicesApi {
               orElse = "\"" + DEFAULT_DRAIN_TIMEOUT + "\"",
               value = "How long a replica that is to stop may keep its connections")
           String drainTimeout,
-      @Field(added = true, value = HOSTS) List<String> hosts)
+      @Field(omitEmpty = true, value = HOSTS) List<String> hosts)
       implements ApiRecord {
 
     /** A service without host names. */

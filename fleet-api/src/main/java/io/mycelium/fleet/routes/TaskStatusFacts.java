@@ -46,8 +46,8 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       implements TaskStatusFacts {}
 
   /**
-   * The scheduling options of version 0.2.0; one that is not set is left out. Later options are
-   * facts without a record.
+   * The basic scheduling options; one that is not set is left out. The other options are facts
+   * without a record.
    */
   record Options(
       @Field("How often a failed operation is repeated") @Nullable Integer retries,

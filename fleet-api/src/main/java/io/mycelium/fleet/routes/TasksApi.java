@@ -194,8 +194,7 @@ public final class TasksApi {
       String line,
       String task,
       String node,
-      @Field("Absent for some notices, and for attempts on nodes of version 0.1.0")
-          @Nullable Instant time,
+      @Field("Absent for some notices") @Nullable Instant time,
       @Field(
               value = "Present if the line is not the task's, but says which lines are not shown",
               oneOf = "missing unreachable")
@@ -256,8 +255,7 @@ public final class TasksApi {
           null,
           null,
           texts(task.options()),
-          // A node of version 0.1.0 refuses the field.
-          task.files().isEmpty() ? null : task.files());
+          task.files());
     }
 
     /** Options as a request has them. */

@@ -21,7 +21,7 @@ public final class RecordsTest {
       int count,
       @Field(orElse = "true") boolean enabled,
       @Nullable Instant time,
-      @Field(added = true) List<NamedFile> files,
+      @Field(omitEmpty = true) List<NamedFile> files,
       Map<String, String> labels)
       implements ApiRecord {}
 

@@ -70,14 +70,14 @@ final class UploadsTest {
   }
 
   @Test
-  void files_reachAReleasedNode_alsoWhenItIgnoresAPart() throws IOException {
+  void files_arrive_whenGroupsAreRefusedAndAPartIsIgnored() throws IOException {
     hasGroups = false;
     upload(7, 6 * Protocol.MAX_PART_BYTES + 1, 8);
     assertThat(stored).hasSize(3);
   }
 
   @Test
-  void fileAbove10GiB_isRefusedForAReleasedNode_beforeItIsRead() throws IOException {
+  void fileAbove10GiB_whoseRoomIsNotConfirmed_isRefusedBeforeItIsRead() throws IOException {
     hasGroups = false;
     Path file = temp.resolve("huge");
     try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
@@ -87,7 +87,7 @@ final class UploadsTest {
     FileTransfers transfers = new FileTransfers(new ApiClient(node, "token"));
 
     assertThatThrownBy(() -> transfers.upload(file, (step, _, _) -> fail("began " + step)))
-        .hasMessageContaining("needs version 0.4.0 on every node");
+        .hasMessageContaining("no such route");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.mycelium.machine.join;
 
-import io.mycelium.actors.wording.ReleasedWording;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeCertificates;
@@ -377,7 +376,7 @@ public final class JoinClient {
         throw new IOException(answer.message());
       }
       String refusal = "%s refused: %s".formatted(server, answer.message());
-      throw answer.is(ApiError.NEEDS_PORTS) || ReleasedWording.needsPorts(refusal)
+      throw answer.is(ApiError.NEEDS_PORTS)
           ? new WardenException(refusal, new NeedsPortsException())
           : new WardenException(refusal);
     } catch (IOException e) {

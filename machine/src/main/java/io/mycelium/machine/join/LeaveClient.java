@@ -127,11 +127,7 @@ public record LeaveClient(
         if (answer.status() == ApiError.CONFLICT.status()) {
           throw new ApiException(ApiError.CONFLICT, answer.message());
         }
-        failures.add(
-            "%s (%s)"
-                .formatted(
-                    member.api(),
-                    isTooOld(answer) ? "its version is older than 0.3.0" : answer.message()));
+        failures.add("%s (%s)".formatted(member.api(), answer.message()));
       } catch (IOException e) {
         if (e.getCause() instanceof AuthorityPin.OtherAuthorityException
             && new AuthorityNews(fleet).askAt(URI.create(member.api()))) {
@@ -152,10 +148,5 @@ public record LeaveClient(
             api,
             OperatorWords.reason(failure),
             hasProxy ? "" : "; behind a proxy, set HTTPS_PROXY for this command too");
-  }
-
-  private static boolean isTooOld(PinnedPost.Answer answer) {
-    return answer.status() == ApiError.NOT_FOUND.status()
-        || answer.status() == ApiError.UNAUTHENTICATED.status();
   }
 }

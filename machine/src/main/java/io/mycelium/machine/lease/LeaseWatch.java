@@ -138,16 +138,13 @@ public final class LeaseWatch {
    * its supervised programs paused. Completes with the ids of the processes that still run after
    * the limit.
    */
-  public CompletableFuture<List<Long>> endProcesses(
-      Path directory, String node, long pid, Duration limit) {
+  public CompletableFuture<List<Long>> endProcesses(Path directory, String node, Duration limit) {
     LeaseFiles files = files(directory);
     List<String> kept = withSupervised(directory, files.keptMarks(nanos.getAsLong()));
-    // An adopted JVM of version 0.2.0 has marked its processes with the node's id alone.
-    ProcessTree ofOldVersion = ProcessTree.of("%s:%d:".formatted(node, pid));
+
     return ProcessTree.of(files.owner(node) + ":")
         .sparing(kept)
         .end(Optional.empty(), limit)
-        .thenCombine(ofOldVersion.sparing(kept).end(Optional.empty(), limit), LeaseWatch::both)
         .thenCombine(
             CompletableFuture.supplyAsync(
                 () -> SupervisedFolder.pauseAll(supervised(directory)), Thread::startVirtualThread),

@@ -35,7 +35,7 @@ record DeathReporter(
     if (ready != null) {
       var _ =
           leases
-              .endProcesses(directory, ready.node(), pid, LEFTOVERS_LIMIT)
+              .endProcesses(directory, ready.node(), LEFTOVERS_LIMIT)
               .thenAccept(left -> loop.later(() -> attest(ready, pid, left)));
     }
   }

@@ -48,12 +48,9 @@ public final class WardenClient {
     return call(new WardenCall.Order(state.secret(), verb, argument), progress);
   }
 
-  /** Empty if the warden refuses the order, as those before 0.4.0 do. */
-  public Optional<RestartPlan> restartPlan() {
-    Answer answer = answerTo(new WardenCall.Order(state.secret(), "restart-plan", ""), _ -> {});
-    return answer.kind() == Answer.Kind.DONE
-        ? Optional.of(parse(answer.text(), RestartPlan.class))
-        : Optional.empty();
+  /** What a restart of this warden would involve. */
+  public RestartPlan restartPlan() {
+    return parse(order("restart-plan", ""), RestartPlan.class);
   }
 
   /** Has the next program check the directory, in the warden's environment. */

@@ -97,7 +97,7 @@ final class WardenRestart {
     TaskNames unconfirmed = TaskNames.in(reports(announced));
     if (unconfirmed.count() > 0 || !silent(announced).isEmpty()) {
       throw new WardenException(
-          "the fleet has not confirmed that it keeps the programs of %s. That needs its members, its journal and no node of 0.3.0; see 'mycelium status' on a member. Try again later, or add --force, with which they may start again"
+          "the fleet has not confirmed that it keeps the programs of %s. That needs its members and its journal; see 'mycelium status' on a member. Try again later, or add --force, with which they may start again"
               .formatted(
                   unconfirmed.count() > 0
                       ? unconfirmed.text()

@@ -50,13 +50,15 @@ class LeaseWatchTest {
     ProcessBuilder builder = new ProcessBuilder("sleep", "600");
     builder
         .environment()
-        .put(ProcessTree.VARIABLE, NodeLease.taskMark(node, JVM, new TaskId(task)) + "1;");
+        .put(
+            ProcessTree.VARIABLE,
+            NodeLease.taskMark(files().owner(node), JVM, new TaskId(task)) + "1;");
     programs.add(builder.start());
     return programs.getLast();
   }
 
   private NodeLease lease(long untilSecond, NodeLease.Continuing... continuing) {
-    return new NodeLease(node, JVM, untilSecond * SECOND, List.of(continuing));
+    return new NodeLease(files().owner(node), JVM, untilSecond * SECOND, List.of(continuing));
   }
 
   private static NodeLease.Continuing continuing(String task, long untilSecond) {
@@ -119,7 +121,7 @@ class LeaseWatchTest {
     Process kept = program("t.1");
     files().write(lease(10, continuing("t.1", 15)));
 
-    assertThat(watch.endProcesses(directory, node, JVM, SOON).join()).isEmpty();
+    assertThat(watch.endProcesses(directory, node, SOON).join()).isEmpty();
     assertThat(stopping.onExit()).succeedsWithin(SOON);
     runUntil(14, 0);
     // The watch kills in the background, so a wrong kill takes a moment.
@@ -144,26 +146,21 @@ class LeaseWatchTest {
   @Test
   void leaseInACopiedDirectory_isDropped_andTheOriginalsProcessesRunOn() throws IOException {
     String original = new LeaseFiles(directory.resolve("original")).owner(node);
-    long oldVersion = ProcessHandle.current().pid();
-    List<NodeLease> copied =
-        List.of(
-            new NodeLease(original, JVM, SECOND, List.of()),
-            new NodeLease(node, oldVersion, SECOND, List.of()));
-    for (NodeLease lease : copied) {
-      ProcessBuilder builder = new ProcessBuilder("sleep", "600");
-      String mark = NodeLease.taskMark(lease.node(), lease.pid(), new TaskId("t"));
-      builder.environment().put(ProcessTree.VARIABLE, mark);
-      programs.add(builder.start());
-      files().write(lease);
-    }
+    NodeLease copied = new NodeLease(original, JVM, SECOND, List.of());
+    ProcessBuilder builder = new ProcessBuilder("sleep", "600");
+    builder
+        .environment()
+        .put(ProcessTree.VARIABLE, NodeLease.taskMark(original, JVM, new TaskId("t")));
+    programs.add(builder.start());
+    files().write(copied);
 
     LeaseWatch.endAll(directory);
     runUntil(5, 0);
     assertThat(LeaseWatch.endAll(directory, node).join()).isEmpty();
-    assertThat(watch.endProcesses(directory, node, JVM + 1, SOON).join()).isEmpty();
+    assertThat(watch.endProcesses(directory, node, SOON).join()).isEmpty();
 
     assertThat(files().read()).isEmpty();
-    assertThat(copied).allMatch(lease -> !lease.processes().living(Optional.empty()).isEmpty());
+    assertThat(copied.processes().living(Optional.empty())).isNotEmpty();
   }
 
   @Test

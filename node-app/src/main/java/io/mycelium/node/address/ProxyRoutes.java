@@ -73,7 +73,7 @@ final class ProxyRoutes {
   private List<String> addresses(Table table, Optional<ServiceReply> reply) {
     List<List<String>> choices = new ArrayList<>();
     if (reply.orElse(null) instanceof ServiceReply.Description service) {
-      choices.add(Objects.requireNonNullElse(service.undrained(), List.of()));
+      choices.add(service.undrained());
       choices.add(service.addresses());
     }
     choices.add(lastAddresses.getOrDefault(table.service(), List.of()));

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Asks the members for the facts that only they know, and finds the problems in them. */
 final class MemberChecks {
-  /** The route between nodes; a member of version 0.2.0 refuses it. */
+  /** The route between nodes. */
   static final String ROUTE = "GET member-facts";
 
   /** The limit of an answer; a slower one can't be used to compare clocks. */
@@ -92,7 +92,7 @@ final class MemberChecks {
           if (reachable.contains(node)) {
             offsets.put(name, answer.offset());
             found.addAll(MemberProblems.of(name, answer.facts(), clock.instant()));
-            Optional.ofNullable(answer.facts().tasks()).ifPresent(tasks::add);
+            tasks.add(answer.facts().tasks());
           } else if (expected.contains(node.value())) {
             found.addAll(MemberProblems.ofAbsent(name, answer.facts(), clock.instant()));
           }

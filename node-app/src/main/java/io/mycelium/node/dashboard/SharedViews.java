@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param saves false while this member fails to save its views
  */
 public record SharedViews(NodeFolders folders, Supplier<String> basis, BooleanSupplier saves) {
-  /** The route between nodes; a member of version 0.2.0 refuses it. */
+  /** The route between nodes. */
   public static final String ROUTE = "GET saved-views";
 
   private static final int FOUND = 200;

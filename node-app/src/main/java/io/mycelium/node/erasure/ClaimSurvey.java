@@ -3,7 +3,6 @@ package io.mycelium.node.erasure;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileClaims;
@@ -20,10 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/**
- * Asks the reachable nodes for their {@link FileClaims}. The question travels with an erasure of
- * nothing, to which a node before 0.4.0 answers with an array. Blocks.
- */
+/** Asks the reachable nodes for their {@link FileClaims}. Blocks. */
 record ClaimSurvey(RelayedLogs.Relay relay) {
   /** The parameter with the digests in question. */
   static final String FILES = "claims-to";
@@ -32,14 +28,12 @@ record ClaimSurvey(RelayedLogs.Relay relay) {
   private static final String CLAIMS = "claims";
   private static final int PAGE = 250;
   private static final int AT_ONCE = 16;
-  private static final String NOTHING =
-      new Erasure(new TaskId("none"), true, 0, List.of(), List.of(), 0).json();
 
   /** The owner is as in {@link FileClaims}. */
   record Claim(Digest file, String owner) {}
 
-  /** The claims, the nodes that have told all of theirs, and the nodes that are too old to. */
-  record Findings(Set<Claim> claims, Set<NodeId> answered, Set<NodeId> older) {}
+  /** The claims, and the nodes that have told all of theirs. */
+  record Findings(Set<Claim> claims, Set<NodeId> answered) {}
 
   /** One page of a node's claims: sorted texts, each a digest and an owner. */
   static String answer(FileClaims claims, Map<String, String> query) {
@@ -54,8 +48,7 @@ record ClaimSurvey(RelayedLogs.Relay relay) {
   }
 
   Findings to(Set<Digest> files) {
-    Findings found =
-        new Findings(ConcurrentHashMap.newKeySet(), new HashSet<>(), ConcurrentHashMap.newKeySet());
+    Findings found = new Findings(ConcurrentHashMap.newKeySet(), new HashSet<>());
     relay.reachable().stream()
         .gather(Gatherers.mapConcurrent(AT_ONCE, node -> Map.entry(node, ask(node, files, found))))
         .filter(Map.Entry::getValue)
@@ -70,8 +63,7 @@ record ClaimSurvey(RelayedLogs.Relay relay) {
       String digests = part.stream().map(Digest::hex).collect(Collectors.joining(","));
       List<String> page = List.of("");
       do {
-        Map<String, String> query =
-            Map.of(Erasure.KEY, NOTHING, FILES, digests, AFTER, page.getLast());
+        Map<String, String> query = Map.of(FILES, digests, AFTER, page.getLast());
         RelayEndpoint.Answer answer =
             relay
                 .call(node, new RelayEndpoint.Request(LocalErasure.ROUTE, Map.of(), query, "", ""))
@@ -79,10 +71,7 @@ record ClaimSurvey(RelayedLogs.Relay relay) {
         if (answer == null || answer.status() != LocalErasure.DONE) {
           return false;
         }
-        if (!answer.json().startsWith("{")) {
-          found.older().add(node);
-          return false;
-        }
+
         page =
             Json.literal(answer.json()).path(CLAIMS).valueStream().map(JsonNode::asText).toList();
         page.stream()

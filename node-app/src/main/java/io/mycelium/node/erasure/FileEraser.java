@@ -113,7 +113,7 @@ public record FileEraser(
   /** Like {@link #kept}, but fails if a node that told no claims may have one to another file. */
   private Map<Digest, String> keptForCertain(Set<Digest> some, Tally tally) {
     ClaimSurvey.Findings found = new ClaimSurvey(orders.relay()).to(some);
-    tally.older(found.older());
+
     Set<NodeId> silent = new HashSet<>(orders.known().get());
     silent.removeAll(found.answered());
     // INVARIANT: attempts are read before references, for the same reason as claims.
@@ -127,14 +127,14 @@ public record FileEraser(
     if (attempt != null && storedMs > attempt.startedMs() - CLAIMED_WITHIN.toMillis()) {
       throw new FileStoreException(
           FileStoreException.Reason.UNAVAILABLE,
-          "task %1$s may have stored an equal file, and its node does not answer or runs a version before 0.4.0; wait for that attempt to end, or run 'mycelium task cancel %1$s'"
+          "task %1$s may have stored an equal file, and its node does not answer; wait for that attempt to end, or run 'mycelium task cancel %1$s'"
               .formatted(attempt.first().task()));
     }
     long waitMs = storedMs + FileClaims.NAMED_WITHIN.toMillis() - files.peers().folder().nowMs();
     if (waitMs > 0 && !Collections.disjoint(silent, orders.members().get())) {
       throw new FileStoreException(
           FileStoreException.Reason.UNAVAILABLE,
-          "new work may be about to use an equal file, and a member does not answer or runs a version before 0.4.0; repeat the command in %d s"
+          "new work may be about to use an equal file, and a member does not answer; repeat the command in %d s"
               .formatted(Math.ceilDiv(waitMs, 1_000)));
     }
     return kept;

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +27,6 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
   public static final String ROUTE = "POST erasure";
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalErasure.class);
-
-  /** The answer is a JSON array of these, or from version 0.2.0 the empty text. */
-  private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
   /** The parameter that marks an entry of the log, as opposed to the order of a running erasure. */
   private static final String LATE = "late";
@@ -110,10 +106,9 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
         .filter(answer -> answer.status() == DONE)
         .map(
             answer ->
-                DIGEST
-                    .matcher(answer.json())
-                    .results()
-                    .map(found -> new Digest(found.group()))
+                Json.literal(answer.json())
+                    .valueStream()
+                    .map(hex -> new Digest(hex.asText()))
                     .toList());
   }
 }

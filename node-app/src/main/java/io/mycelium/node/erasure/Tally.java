@@ -20,7 +20,7 @@ final class Tally {
   private final Map<String, String> kept = new TreeMap<>();
   private final Set<NodeId> behind = new TreeSet<>();
   private final Set<NodeId> removed = new TreeSet<>();
-  private final Set<NodeId> older = new TreeSet<>();
+
   private final List<String> remarks = new ArrayList<>();
   private final Set<Digest> absentLists = new TreeSet<>();
   private final Set<Digest> remaining = new TreeSet<>();
@@ -72,10 +72,6 @@ final class Tally {
     return behind.contains(node);
   }
 
-  synchronized void older(Set<NodeId> nodes) {
-    older.addAll(nodes);
-  }
-
   synchronized void removed(NodeId node) {
     removed.add(node);
   }
@@ -103,11 +99,7 @@ final class Tally {
           "it ran on %d nodes that have left the fleet, such as %s; wipe their disks, which may still have its files and logs"
               .formatted(removed.size(), removed.iterator().next().shortForm()));
     }
-    if (!older.isEmpty()) {
-      all.add(
-          "%d nodes, such as %s, run a version before 0.4.0, and may keep a copy that arrives late; repeat the command after their upgrade"
-              .formatted(older.size(), older.iterator().next().shortForm()));
-    }
+
     if (!absentLists.isEmpty()) {
       all.add(
           "the fleet no longer has %d of its lists of files; if a list was lost, and not erased or expired, the files in it stay until they expire"
@@ -128,7 +120,7 @@ final class Tally {
         pending,
         erased,
         all,
-        pending.isEmpty() && remaining.isEmpty() && older.isEmpty(),
+        pending.isEmpty() && remaining.isEmpty(),
         pending.isEmpty() ? List.of(Erasure.BACKUPS) : List.of(PENDING, Erasure.BACKUPS));
   }
 }

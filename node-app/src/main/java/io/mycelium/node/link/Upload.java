@@ -30,7 +30,7 @@ public record Upload(
   /**
    * A file to upload.
    *
-   * @param group small files of which this is the first; a member before 0.3.0 takes only that one
+   * @param group small files of which this is the first; null for a large file
    */
   public record Offer(Digest digest, long sizeBytes, @Added @Nullable List<StoredFile> group) {}
 }

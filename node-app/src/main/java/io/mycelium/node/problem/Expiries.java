@@ -32,7 +32,7 @@ public final class Expiries {
             .since(made.get().filter(listed::isBefore).orElse(listed)));
   }
 
-  /** The problem of a worker's certificate. A worker before version 0.3.0 does not tell its end. */
+  /** The problem of a worker's certificate. There is none while its end is unknown. */
   public static Optional<Finding> ofWorker(String name, NodeOffer offer, Instant now) {
     return offer.certificateEndMs() == 0
         ? Optional.empty()

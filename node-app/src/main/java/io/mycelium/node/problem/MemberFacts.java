@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param alarm whether the event log does not extend what it has signed
  * @param singleCopies the files of tasks that it has, and that no second node takes
  * @param problems the problems of sealing, of promoting workers and of damaged files
- * @param tasks null from a member before version 0.4.0
+ * @param tasks the progress of the tasks that it hosts
  */
 public record MemberFacts(
     Instant time,
@@ -31,7 +31,7 @@ public record MemberFacts(
     long singleCopies,
     Queue queue,
     List<Problem> problems,
-    TaskProblems.@Nullable Report tasks)
+    TaskProblems.Report tasks)
     implements ApiRecord {
   /** The tasks that wait in a member's queue, and their input, each with its cap. */
   public record Queue(long tasks, long maxTasks, long inputBytes, long maxInputBytes)

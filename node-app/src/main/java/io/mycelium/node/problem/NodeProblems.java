@@ -88,7 +88,7 @@ public final class NodeProblems {
     };
   }
 
-  /** The problem of a running node's resources; a node of version 0.2.0 reports no {@code disk}. */
+  /** The problem of a running node's resources; {@code disk} is empty until it is reported. */
   public static Optional<Finding> resources(
       String name, CardCapacity card, Optional<NodeDisk> disk) {
     if (card.memoryTotalBytes() == 0) {

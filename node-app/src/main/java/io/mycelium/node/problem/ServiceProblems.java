@@ -85,8 +85,7 @@ public record ServiceProblems(Duration limit, Instant now) {
   /** Only replicas that had been healthy count, and only those of a revision that still runs. */
   private boolean keepsCrashing(ServiceReply.Description service, History<ServiceEvent> history) {
     List<TaskId> crashed =
-        Optional.ofNullable(service.stopped()).stream()
-            .flatMap(List::stream)
+        service.stopped().stream()
             .filter(Replica.Stopped::failed)
             .map(Replica.Stopped::replica)
             .filter(replica -> replica.attempt() > 0)

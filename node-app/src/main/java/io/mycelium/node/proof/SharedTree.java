@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param own the steps of this member
  */
 public record SharedTree(Sclerotia sclerotia, TreeSource own) implements TreeSource {
-  /** The route between nodes; a member of version 0.2.0 refuses it. */
+  /** The route between nodes. */
   public static final String ROUTE = "GET tree-steps";
 
   private static final String LEAVES = "leaves";

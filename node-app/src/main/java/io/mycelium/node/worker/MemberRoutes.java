@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * route on which the member has answered. Thread-safe.
  */
 final class MemberRoutes {
-  /** A middlebox, or the API of an older version, accepts connections that lead nowhere. */
+  /** A middlebox may accept connections that lead nowhere. */
   private static final int MAX_UNANSWERED = 2;
 
   private final Egress egress;

@@ -284,22 +284,19 @@ final class FileEraserTest {
   }
 
   @Test
-  void olderNode_isReported_andItsLaterAttemptStopsNothing() {
-    answerBy(_ -> new RelayEndpoint.Answer(LocalErasure.DONE, "[]"));
+  void silentNode_whoseAttemptBeganLater_stopsNothing() {
+    answerBy(FileEraserTest::withoutClaims);
     now = log.now().minusSeconds(60);
     TaskFile input = upload("Ada");
     submit("later", PLACED, RUNNING);
 
-    assertThat(erase(target(List.of(), List.of(input))).notes())
-        .singleElement()
-        .asString()
-        .contains("before 0.4.0");
+    var _ = erase(target(List.of(), List.of(input)));
     assertThat(folder.has(input.content())).isFalse();
   }
 
   @Test
   void memberThatTellsNoClaims_stopsTheErasureOfARecentFile() {
-    answerBy(_ -> new RelayEndpoint.Answer(LocalErasure.DONE, "[]"));
+    answerBy(FileEraserTest::withoutClaims);
     members.add(OTHER);
     TaskFile input = upload("Ada");
     Target target = target(List.of(), List.of(input));
@@ -364,6 +361,12 @@ final class FileEraserTest {
         new LocalErasure(disk, new LogFolder(root.resolve("logs"), settings, () -> now), root);
     answerBy(local::serve);
     return disk;
+  }
+
+  /** The answer of a node that takes orders, but fails to tell its claims. */
+  private static RelayEndpoint.Answer withoutClaims(RelayEndpoint.Request request) {
+    boolean isSurvey = request.query().containsKey(ClaimSurvey.FILES);
+    return new RelayEndpoint.Answer(isSurvey ? 503 : LocalErasure.DONE, "[]");
   }
 
   private void answerBy(Function<RelayEndpoint.Request, RelayEndpoint.Answer> other) {

@@ -22,6 +22,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class FleetProblemsTest {
+  private static final TaskProblems.Report NO_TASKS =
+      new TaskProblems.Report(List.of(), 0, List.of(), List.of());
   private static final Instant NOW = Instant.parse("2027-03-01T00:00:00Z");
   private static final long GIB = 1L << 30;
   private static final Duration WEEK = Duration.ofDays(7);
@@ -111,7 +113,17 @@ final class FleetProblemsTest {
   void member_tellsOfFilesWithOneCopy_andOfTheInputInItsQueue() {
     MemberFacts sent =
         new MemberFacts(
-            NOW, NOW, List.of(), null, days(31), false, false, 3, queue(1, 81), List.of(), null);
+            NOW,
+            NOW,
+            List.of(),
+            null,
+            days(31),
+            false,
+            false,
+            3,
+            queue(1, 81),
+            List.of(),
+            NO_TASKS);
     MemberFacts facts =
         Records.read(
             Json.readObject(Json.write(sent).getBytes(StandardCharsets.UTF_8), "facts"),
@@ -150,7 +162,7 @@ final class FleetProblemsTest {
                     0,
                     queue(9, 0),
                     List.of(),
-                    null),
+                    NO_TASKS),
                 NOW))
         .extracting(each -> each.problem().code())
         .containsExactly("audit-alarm", "release-log-waits", "expires", "cap-near");
@@ -168,7 +180,7 @@ final class FleetProblemsTest {
                     0,
                     queue(8, 80),
                     List.of(),
-                    null),
+                    NO_TASKS),
                 NOW))
         .isEmpty();
   }
@@ -187,7 +199,7 @@ final class FleetProblemsTest {
             0,
             queue(0, 0),
             List.of(),
-            null);
+            NO_TASKS);
 
     assertThat(MemberProblems.of("a", facts, NOW))
         .extracting(each -> each.problem().code() + ": " + each.problem().says())
@@ -198,7 +210,17 @@ final class FleetProblemsTest {
     BackupHealth backups = new BackupHealth("a", due, failure, lacks);
     MemberFacts sent =
         new MemberFacts(
-            NOW, NOW, List.of(), backups, days(31), false, false, 0, queue(0, 0), List.of(), null);
+            NOW,
+            NOW,
+            List.of(),
+            backups,
+            days(31),
+            false,
+            false,
+            0,
+            queue(0, 0),
+            List.of(),
+            NO_TASKS);
     byte[] json = Json.write(sent).getBytes(StandardCharsets.UTF_8);
     return MemberProblems.of(
         "b", Records.read(Json.readObject(json, "facts"), MemberFacts.class), NOW);

@@ -89,7 +89,7 @@ final class ProblemBoardTest {
             0,
             new MemberFacts.Queue(9, 10, 0, 1),
             List.of(),
-            null);
+            new TaskProblems.Report(List.of(), 0, List.of(), List.of()));
     check(MemberProblems.of("a", facts, START).toArray(Finding[]::new));
     assertThat(after(0).all()).extracting(Problem::code).containsExactly("audit-alarm", "cap-near");
     found.clear();

@@ -48,7 +48,7 @@ public final class FileEndpoint {
     /**
      * Asks for a page of the digests of a large file's chunks, {@code from} this byte on. With
      * {@code checksums}, those will do. With {@code verify}, a download of the file has failed, and
-     * the node hashes its copy instead. A node before 0.4.0 ignores both.
+     * the node hashes its copy instead.
      */
     record AskChunks(
         StoredFile file,
@@ -64,8 +64,7 @@ public final class FileEndpoint {
     /**
      * Orders the node to download a file from its holders, and to keep it as they do. Given the
      * {@code contents} of a group, the node keeps those instead; given a {@code group}, it
-     * downloads those. With {@code beginningOf}, the copy is a step of {@link EarlyCopies}. A node
-     * before 0.3.0 ignores all three.
+     * downloads those. With {@code beginningOf}, the copy is a step of {@link EarlyCopies}.
      */
     record Take(
         FileCopy copy,

@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Moves {@link InlineFiles} between nodes, with one message for each group. Files that this leaves
- * out, as with an older or a failing node, are for the caller to move singly. All methods block.
+ * out, as with a failing node, are for the caller to move singly. All methods block.
  */
 public record FileGroups(FilePeers peers) {
   /** Sends second copies of this node's files; returns the files that another node has kept. */

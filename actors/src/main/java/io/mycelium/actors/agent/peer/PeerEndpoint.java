@@ -53,7 +53,7 @@ public final class PeerEndpoint {
      * @param whole whether the node has the whole bundle; if not, it is downloading it too
      * @param complaints the node's complaints about peers that the requester may ask next
      * @param seekers the other nodes that have recently asked for the bundle
-     * @param describes whether the data plane can describe a chunk's parts; false in older builds
+     * @param describes whether the data plane can describe a chunk's parts
      */
     record Offered(
         NodeId node,
@@ -69,8 +69,7 @@ public final class PeerEndpoint {
       public Offered {
         var _ = new Address(node, host, dataPort);
         complaints = List.copyOf(complaints);
-        // Nodes of an older build omit this field.
-        seekers = List.copyOf(Objects.requireNonNullElse(seekers, List.of()));
+        seekers = List.copyOf(seekers);
       }
     }
 
@@ -82,7 +81,7 @@ public final class PeerEndpoint {
     record NotHeld(NodeId node, List<NodeId> seekers) implements Holding {
       /** Copies the list. */
       public NotHeld {
-        seekers = List.copyOf(Objects.requireNonNullElse(seekers, List.of()));
+        seekers = List.copyOf(seekers);
       }
     }
 

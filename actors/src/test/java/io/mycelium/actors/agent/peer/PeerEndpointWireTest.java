@@ -69,13 +69,6 @@ class PeerEndpointWireTest {
     assertThat(read("host", new TextNode("2001:db8::1"))).isInstanceOf(PeerEndpoint.Holding.class);
   }
 
-  @Test
-  void offer_ofAnOlderBuild_isOneOfWholeChunks() throws IOException {
-    Object offer = read(wire -> wire.remove("describes"));
-
-    assertThat(((PeerEndpoint.Holding.Offered) offer).describes()).isFalse();
-  }
-
   /** The offer as it is read when one of its fields has that value. */
   private static Object read(String field, JsonNode value) throws IOException {
     return read(wire -> wire.set(field, value));

@@ -18,7 +18,6 @@ import io.mycelium.node.api.entity.Listing;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -108,8 +107,7 @@ public record ServiceQueries(EntityClient asking) implements Listing {
               : JsonFields.spelled(each.stage());
       replicas.put(each.number(), listed(each, state, null));
     }
-    for (Replica.Stopped each :
-        Objects.requireNonNullElse(service.stopped(), List.<Replica.Stopped>of())) {
+    for (Replica.Stopped each : service.stopped()) {
       TaskId task = each.replica().task();
       Instant ended =
           tasks

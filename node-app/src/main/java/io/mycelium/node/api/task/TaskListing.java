@@ -75,7 +75,7 @@ public record TaskListing(EntityClient asking, TaskBoard board) implements Listi
     if (shown.isPresent()) {
       return shown;
     }
-    // An older node names no node once the attempt has ended, so read the node from the journal.
+    // An archived task has no past, so read its node from the journal.
     Optional<TaskLine> line = task.node() == null ? board.read(id.value()) : Optional.empty();
     return Optional.of(
         line.map(known -> TaskView.of(task, known)).orElseGet(() -> TaskView.of(task, "")));
