@@ -243,15 +243,13 @@ final class ResultsTest {
   }
 
   @Test
-  void archivedTask_isKnownByItsField_orByTheWordingOfAReleasedNode() {
+  void archivedTask_isKnownByItsField_andNotByItsReason() {
     job("1.0.1");
     String command = "job output j --output-dir " + temp;
     Map<String, Object> facts =
         new HashMap<>(Map.of("state", "succeeded", "result", "", "reason", "archived in 1.zip"));
     answers.put("/v1/tasks/a", resource("a", facts));
-    assertThat(said(1, command)).contains("its task is archived in 1.zip");
 
-    facts.put("principal", "operator");
     assertThat(said(0, command)).contains("outputs of 1 items");
 
     facts.putAll(Map.of("archived", true, "reason", "moved to 1.zip"));

@@ -15,11 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class OwnedTasks {
   /** Tasks that run steadily are asked in one of so many rounds; they report their end at once. */
   private static final int STEADY_ROUNDS = 5;
-
-  /** Release 0.1.0 can't withdraw a task, so its owner gives up after so many withdrawals. */
-  private static final int MAX_WITHDRAWALS = 60;
 
   /**
    * A task as its owner has recorded it.
@@ -43,10 +38,6 @@ public final class OwnedTasks {
   private final ActorRef<TaskReply> replyTo;
   private final Map<TaskId, Observation> observations = new HashMap<>();
 
-  /** The tasks withdrawn in this round; release 0.1.0 answers each withdrawal with Unknown. */
-  private final Set<TaskId> withdrawn = new HashSet<>();
-
-  private final Map<TaskId, Integer> withdrawals = new HashMap<>();
   private long round;
 
   /** The owner passes the answers that arrive at {@code replyTo} to {@link #answered}. */
@@ -76,7 +67,6 @@ public final class OwnedTasks {
       }
     }
     observations.keySet().removeAll(known.keySet());
-    withdrawals.keySet().removeAll(known.keySet());
     return started;
   }
 
@@ -88,7 +78,6 @@ public final class OwnedTasks {
   /** Repeats the commands that may have been lost, and asks the tasks for their status. */
   public void poll(List<Owned> tasks, Duration now) {
     round++;
-    withdrawn.clear();
     for (Owned each : tasks) {
       Observation seen = observations.get(each.task());
       if (seen != null && seen.hasEnded()) {
@@ -144,10 +133,7 @@ public final class OwnedTasks {
       case TaskReply.Unknown _ -> {
         if (owned.body() != null) {
           tell(task, new TaskCommand.Submit(owned.body(), cause, replyTo));
-        } else if (withdrawals.getOrDefault(task, 0) >= MAX_WITHDRAWALS) {
-          observe(task, Observation.of(Phase.CANCELLED, 0, "it was never submitted", null, now));
-        } else if (withdrawn.add(task)) {
-          withdrawals.merge(task, 1, Integer::sum);
+        } else {
           tell(task, new TaskCommand.Cancel(Withdrawal.of(cause), replyTo));
         }
       }

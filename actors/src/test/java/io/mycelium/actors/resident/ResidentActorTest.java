@@ -138,20 +138,6 @@ final class ResidentActorTest {
   }
 
   @Test
-  void removal_whenAnOlderNodeIgnoresTheWithdrawalOfItsTask_ends() {
-    var _ = add(RULE, false);
-    var _ = after(new ResidentCommand.Tick());
-    kit.<ResidentReply>runCommand(to -> new ResidentCommand.Remove(CAUSE, to));
-
-    for (int round = 0; round < 70; round++) {
-      var _ = after(new ResidentCommand.Tick());
-      var _ = after(new ResidentCommand.FromTask(new TaskReply.Unknown(FIRST)));
-    }
-
-    assertThat(kit.getState().state().rule()).isNull();
-  }
-
-  @Test
   void view_thatIsBehindTheLog_doesNotGoBackToAnOlderVersion() {
     var _ = add(RULE, false);
     var _ = after(new ResidentCommand.Tick());

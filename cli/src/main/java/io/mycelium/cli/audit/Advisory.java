@@ -79,7 +79,6 @@ record Advisory(
         bundles.add(bundle);
       }
     }
-
     return bundles;
   }
 

@@ -74,7 +74,6 @@ final class AuditWhyCommand extends QueryCommand {
   public Integer call() {
     time = source.covered(time);
     JsonNode answer = source.ask(checked(this::query));
-
     return answer(answer, () -> text(answer));
   }
 

@@ -116,10 +116,6 @@ public final class BackupCommand extends FleetCommand {
       if (!noFiles) {
         PackedFiles.omission(target).ifPresent(missing::add);
       }
-      if (!components.areIn(target)) {
-        missing.add(
-            "the components' files, since the warden is of an older version: restart it with 'mycelium down' and 'up', and repeat the backup");
-      }
       leftOut.addAll(missing);
       complete = components.hasAll() && gaps.areAccepted() && missing.isEmpty();
     } catch (IOException e) {

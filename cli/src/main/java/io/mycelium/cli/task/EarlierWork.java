@@ -1,6 +1,5 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.actors.wording.ReleasedWording;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
@@ -9,12 +8,10 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
-import io.mycelium.runtime.FailureCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -79,12 +76,7 @@ final class EarlierWork {
 
   /** Whether only the audit has the task's result and files. */
   static boolean isArchived(Task task) {
-    return task.facts(TaskStatusFacts.Archived.class).archived()
-        || (task.hasEnded()
-            && Objects.requireNonNullElse(
-                    task.facts(TaskStatusFacts.Provenance.class).principal(), "")
-                .isEmpty()
-            && ReleasedWording.code(task.reason()) == FailureCode.ARCHIVED);
+    return task.facts(TaskStatusFacts.Archived.class).archived();
   }
 
   private static String notice(String subject, boolean hasEnded, String option) {

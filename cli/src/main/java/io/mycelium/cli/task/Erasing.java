@@ -58,7 +58,6 @@ final class Erasing {
               .formatted(verb.fleet.names().nameOfId().getOrDefault(node, node)));
     }
     lines.addAll(facts.outOfReach());
-
     return verb.done(answer, String.join("\n", lines));
   }
 

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 
 /**
  * Collects the files of the components on this machine's nodes, where {@link FleetBackup} finds
@@ -119,13 +118,6 @@ public final class ComponentBackup implements Closeable {
       }
     }
     return omitted;
-  }
-
-  /** Whether a backup contains all collected archives. */
-  public boolean areIn(Path backup) throws IOException {
-    try (ZipFile zip = new ZipFile(backup.toFile())) {
-      return collected(fleet).keySet().stream().allMatch(name -> zip.getEntry(name) != null);
-    }
   }
 
   /** Whether each component that offers its files has provided them. */

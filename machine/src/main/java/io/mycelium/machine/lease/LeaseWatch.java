@@ -141,7 +141,6 @@ public final class LeaseWatch {
   public CompletableFuture<List<Long>> endProcesses(Path directory, String node, Duration limit) {
     LeaseFiles files = files(directory);
     List<String> kept = withSupervised(directory, files.keptMarks(nanos.getAsLong()));
-
     return ProcessTree.of(files.owner(node) + ":")
         .sparing(kept)
         .end(Optional.empty(), limit)

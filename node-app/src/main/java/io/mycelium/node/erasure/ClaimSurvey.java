@@ -71,7 +71,6 @@ record ClaimSurvey(RelayedLogs.Relay relay) {
         if (answer == null || answer.status() != LocalErasure.DONE) {
           return false;
         }
-
         page =
             Json.literal(answer.json()).path(CLAIMS).valueStream().map(JsonNode::asText).toList();
         page.stream()

@@ -113,7 +113,6 @@ public record FileEraser(
   /** Like {@link #kept}, but fails if a node that told no claims may have one to another file. */
   private Map<Digest, String> keptForCertain(Set<Digest> some, Tally tally) {
     ClaimSurvey.Findings found = new ClaimSurvey(orders.relay()).to(some);
-
     Set<NodeId> silent = new HashSet<>(orders.known().get());
     silent.removeAll(found.answered());
     // INVARIANT: attempts are read before references, for the same reason as claims.

@@ -99,7 +99,6 @@ final class Tally {
           "it ran on %d nodes that have left the fleet, such as %s; wipe their disks, which may still have its files and logs"
               .formatted(removed.size(), removed.iterator().next().shortForm()));
     }
-
     if (!absentLists.isEmpty()) {
       all.add(
           "the fleet no longer has %d of its lists of files; if a list was lost, and not erased or expired, the files in it stay until they expire"
