@@ -30,7 +30,7 @@ public interface LoadedSlot {
    * @throws java.util.concurrent.RejectedExecutionException when the slot unloads, runs too many
    *     tasks already, or has used up its quota
    */
-  RunningTask run(TaskInvocation invocation);
+  RunningTask run(AttemptSpec spec);
 
   /** A description of the slot's confinement; empty if the tier implies it. */
   default Optional<String> confinement() {

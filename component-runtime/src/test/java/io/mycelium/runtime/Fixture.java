@@ -132,12 +132,12 @@ public final class Fixture implements AutoCloseable {
 
   public RunningTask start(LoadedComponent component, String operation, String task) {
     return component.run(
-        new TaskInvocation(
+        new AttemptSpec(
             new TaskId(task),
             1,
             operation,
             "in".getBytes(StandardCharsets.UTF_8),
-            new TaskInvocation.Listener() {
+            new AttemptSpec.Listener() {
               @Override
               public void progress(double fraction, String message) {
                 reports.add(fraction + " " + message);

@@ -24,7 +24,7 @@ import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -192,8 +192,8 @@ final class ComponentsEndToEnd {
 
   private static String run(LoadedComponent component, String operation, Map<String, String> input)
       throws Exception {
-    TaskInvocation task =
-        new TaskInvocation(new TaskId("t"), 1, operation, Json.bytes(input), new Silence());
+    AttemptSpec task =
+        new AttemptSpec(new TaskId("t"), 1, operation, Json.bytes(input), new Silence());
     return switch (component.run(task).outcome().get(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
       case TaskOutcome.Succeeded(byte[] result) -> new String(result, StandardCharsets.UTF_8);
       case TaskOutcome.Failed(String reason) -> "failed: " + reason;
@@ -201,7 +201,7 @@ final class ComponentsEndToEnd {
     };
   }
 
-  private static final class Silence implements TaskInvocation.Listener {
+  private static final class Silence implements AttemptSpec.Listener {
     @Override
     public void progress(double fraction, String message) {}
 

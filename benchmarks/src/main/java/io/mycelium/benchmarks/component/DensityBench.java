@@ -8,7 +8,7 @@ import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.runtime.LoadException;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.layer.LoadedComponent;
@@ -167,8 +167,8 @@ public final class DensityBench implements Callable<Integer> {
     return working;
   }
 
-  private static TaskInvocation task() {
-    return new TaskInvocation(
+  private static AttemptSpec task() {
+    return new AttemptSpec(
         new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0], UnloadCycles.SILENT);
   }
 }

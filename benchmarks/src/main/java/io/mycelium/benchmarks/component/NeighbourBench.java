@@ -12,7 +12,7 @@ import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.wasm.WasmLimits;
@@ -175,7 +175,7 @@ public final class NeighbourBench implements Callable<Integer> {
 
   private static RunningTask start(LoadedSlot slot, String operation) {
     return slot.run(
-        new TaskInvocation(new TaskId("bench"), 1, operation, new byte[0], UnloadCycles.SILENT));
+        new AttemptSpec(new TaskId("bench"), 1, operation, new byte[0], UnloadCycles.SILENT));
   }
 
   private static void succeed(RunningTask task) {

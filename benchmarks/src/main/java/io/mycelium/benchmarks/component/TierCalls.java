@@ -4,7 +4,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.benchmarks.measure.Samples;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.runtime.LoadedSlot;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import java.io.EOFException;
 import java.io.IOException;
@@ -27,8 +27,8 @@ final class TierCalls {
   private static final int MESSAGE_BYTES = 64;
   private static final TaskId TASK = new TaskId("bench");
 
-  private static final TaskInvocation.Listener DEAF =
-      new TaskInvocation.Listener() {
+  private static final AttemptSpec.Listener DEAF =
+      new AttemptSpec.Listener() {
         @Override
         public void progress(double fraction, String message) {
           // The benchmark ignores progress.
@@ -64,7 +64,7 @@ final class TierCalls {
     return measured(
         () -> {
           TaskOutcome outcome =
-              slot.run(new TaskInvocation(TASK, 1, operation, new byte[0], DEAF)).outcome().join();
+              slot.run(new AttemptSpec(TASK, 1, operation, new byte[0], DEAF)).outcome().join();
           if (!(outcome instanceof TaskOutcome.Succeeded)) {
             throw new RunFailedException("a call did not succeed: " + outcome);
           }

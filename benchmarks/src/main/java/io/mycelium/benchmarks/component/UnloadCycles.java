@@ -11,7 +11,7 @@ import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -44,8 +44,8 @@ final class UnloadCycles implements AutoCloseable {
   private static final String OPERATION = "monitor.history";
   private static final byte[] INPUT = {'{', '}'};
   private static final long QUOTA_BYTES = 100_000_000;
-  static final TaskInvocation.Listener SILENT =
-      new TaskInvocation.Listener() {
+  static final AttemptSpec.Listener SILENT =
+      new AttemptSpec.Listener() {
         @Override
         public void progress(double fraction, String message) {}
 
@@ -153,8 +153,8 @@ final class UnloadCycles implements AutoCloseable {
     }
   }
 
-  private TaskInvocation task() {
-    return new TaskInvocation(new TaskId("bench"), 1, OPERATION, INPUT, SILENT);
+  private AttemptSpec task() {
+    return new AttemptSpec(new TaskId("bench"), 1, OPERATION, INPUT, SILENT);
   }
 
   private LoadRequest request(long number) {

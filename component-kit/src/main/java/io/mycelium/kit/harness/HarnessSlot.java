@@ -7,7 +7,7 @@ import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.health.AttemptPorts;
@@ -87,7 +87,7 @@ public final class HarnessSlot {
     int port = AttemptPorts.take(new TaskId(id));
     RunningTask running =
         run(
-            new TaskInvocation(
+            new AttemptSpec(
                     new TaskId(id),
                     1,
                     operation,
@@ -111,9 +111,9 @@ public final class HarnessSlot {
     }
   }
 
-  private RunningTask run(TaskInvocation invocation) {
+  private RunningTask run(AttemptSpec spec) {
     try {
-      return component.run(invocation);
+      return component.run(spec);
     } catch (RejectedExecutionException e) {
       return new Refused(String.valueOf(e.getMessage()));
     }

@@ -3,7 +3,7 @@ package io.mycelium.kit.harness;
 import io.mycelium.api.json.Json;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,7 +53,7 @@ public final class HarnessTask {
   public record Report(double fraction, String message) {}
 
   /** Collects the progress reports and log lines of a running task. */
-  static final class Reports implements TaskInvocation.Listener {
+  static final class Reports implements AttemptSpec.Listener {
     private final List<Report> progress = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
     private String status = "";

@@ -4,7 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.ProgramVariables;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +15,7 @@ final class AttemptCommand {
 
   /** The variables that the node sets, for the folders as the program sees them. */
   static Map<String, String> variables(
-      TaskInvocation attempt, NodeId node, ProgramFolders seen, long memoryBytes) {
+      AttemptSpec attempt, NodeId node, ProgramFolders seen, long memoryBytes) {
     Map<String, String> variables = new TreeMap<>();
     variables.put("MYCELIUM_INPUTS", seen.inputs().toString());
     variables.put("MYCELIUM_OUTPUTS", seen.outputs().toString());
@@ -36,7 +36,7 @@ final class AttemptCommand {
   static List<String> of(
       Program program,
       Program.Operation operation,
-      TaskInvocation attempt,
+      AttemptSpec attempt,
       Map<String, String> variables)
       throws AttemptException {
     ProgramVariables rules = new ProgramVariables(program, variables::get, attempt.port());

@@ -1,7 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.file.StoredFile;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.mask.SecretMask;
 import io.mycelium.runtime.supervisor.LineSplitter;
@@ -40,7 +40,7 @@ final class AttemptOutput {
   private CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
   private volatile @Nullable AttemptException failure;
 
-  AttemptOutput(TaskInvocation attempt, SecretMask mask, long maxBytes) {
+  AttemptOutput(AttemptSpec attempt, SecretMask mask, long maxBytes) {
     this.mask = mask;
     this.stdout = new StdoutFile(attempt.folders().root());
     // A logged line may become the reason of a failure, and a check's may show a secret.

@@ -4,7 +4,7 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.NodeLease;
@@ -78,7 +78,7 @@ final class AttemptProcess {
       Map<String, String> variables,
       Map<String, String> declared,
       Set<String> warnings) {
-    void logWarnings(TaskInvocation attempt) {
+    void logWarnings(AttemptSpec attempt) {
       if (!attempt.isCheck()) {
         warnings.forEach(warning -> attempt.listener().log("(" + warning + ")"));
       }
@@ -101,7 +101,7 @@ final class AttemptProcess {
 
   /** The program that an earlier JVM has started, as it was found. */
   static AttemptProcess adopt(
-      ProgramSlot.Parts slot, TaskInvocation attempt, Supervision supervision) {
+      ProgramSlot.Parts slot, AttemptSpec attempt, Supervision supervision) {
     AttemptRecord.Marks marks = supervision.folder().orElseThrow().record().marks();
     return new AttemptProcess(
         slot,
@@ -122,7 +122,7 @@ final class AttemptProcess {
   /** Starts it paused. The calling thread must live until {@link #end} has returned. */
   static AttemptProcess start(
       ProgramSlot.Parts slot,
-      TaskInvocation attempt,
+      AttemptSpec attempt,
       ProgramFolders folders,
       Optional<Supervision> supervision)
       throws AttemptException, IOException {
@@ -136,7 +136,7 @@ final class AttemptProcess {
 
   /** The same with another command and input. */
   static AttemptProcess start(
-      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Launch launch)
+      ProgramSlot.Parts slot, AttemptSpec attempt, ProgramFolders folders, Launch launch)
       throws AttemptException, IOException {
     Line line = launch.line();
     Supervision supervision = launch.supervision().orElse(null);
@@ -186,7 +186,7 @@ final class AttemptProcess {
   }
 
   /** The program's command line for an attempt. */
-  static Line line(ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
+  static Line line(ProgramSlot.Parts slot, AttemptSpec attempt, ProgramFolders folders)
       throws AttemptException, IOException {
     Program.Operation operation = slot.program().operations().get(attempt.operation());
     if (operation == null) {
@@ -237,7 +237,7 @@ final class AttemptProcess {
   /** Builds the command, and replaces the content of {@code environment} with its variables. */
   private static Sandbox.Command command(
       ProgramSlot.Parts slot,
-      TaskInvocation attempt,
+      AttemptSpec attempt,
       ProgramFolders folders,
       Line line,
       Map<String, String> environment)
@@ -261,7 +261,7 @@ final class AttemptProcess {
                 slot.names(), network, slot.spec().scratch(), linger(slot, attempt), mounts));
   }
 
-  static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {
+  static Linger linger(ProgramSlot.Parts slot, AttemptSpec attempt) {
     Duration grace = attempt.isCheck() ? Duration.ZERO : slot.node().programs().stopGrace();
     return attempt.standing()
         ? new Linger(Collections.min(List.of(grace, MAX_STANDING_LINGER)), false)
@@ -318,7 +318,7 @@ final class AttemptProcess {
   }
 
   /** Gives the other processes their limited time, as a sandbox has done by itself. */
-  void awaitOthers(TaskInvocation attempt, BooleanSupplier isCancelled)
+  void awaitOthers(AttemptSpec attempt, BooleanSupplier isCancelled)
       throws AttemptException, InterruptedException {
     if (slot.sandbox() != null || attempt.isCheck() || hasSucceeded()) {
       return;

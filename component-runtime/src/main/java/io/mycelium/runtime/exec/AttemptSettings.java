@@ -6,7 +6,7 @@ import io.mycelium.api.json.Json;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.NodeFacilities;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +18,12 @@ final class AttemptSettings implements AutoCloseable {
   static final String FILE = ".settings.json";
 
   private final NodeFacilities facilities;
-  private final TaskInvocation attempt;
+  private final AttemptSpec attempt;
   private final Path file;
   private final Registration listening;
   private boolean closed;
 
-  AttemptSettings(NodeFacilities facilities, TaskInvocation attempt, Path folder)
+  AttemptSettings(NodeFacilities facilities, AttemptSpec attempt, Path folder)
       throws IOException {
     this.attempt = attempt;
     this.facilities = facilities;
@@ -39,7 +39,7 @@ final class AttemptSettings implements AutoCloseable {
   }
 
   /** The settings that the attempt's job or run has fixed, or else the component's current ones. */
-  static Map<String, String> values(NodeFacilities facilities, TaskInvocation attempt) {
+  static Map<String, String> values(NodeFacilities facilities, AttemptSpec attempt) {
     Map<String, String> fixed = attempt.settings();
     if (fixed != null) {
       return fixed;

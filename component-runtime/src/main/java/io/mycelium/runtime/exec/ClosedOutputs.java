@@ -1,7 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.bundle.SandboxSpec;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 
 /**
  * Tells whether the end of a sandbox leaves no process that can write its outputs.
@@ -14,7 +14,7 @@ final class ClosedOutputs {
   private ClosedOutputs() {}
 
   /** Whether the state folder is the only way out of the attempt's sandbox. */
-  static boolean dependOnState(ProgramSlot.Parts slot, TaskInvocation attempt) {
+  static boolean dependOnState(ProgramSlot.Parts slot, AttemptSpec attempt) {
     SandboxSpec spec = slot.program().sandbox();
     return slot.sandbox() != null
         && !slot.program().network()

@@ -7,7 +7,7 @@ import io.mycelium.distribution.bundle.Unpacked;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.SlotRefusedException;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import java.io.IOException;
 
@@ -32,8 +32,8 @@ public final class ImageUnpacker {
     byte[] input =
         ("{\"bytes\":" + size.bytes() + ",\"paths\":" + size.paths() + "}").getBytes(UTF_8);
     // As a check, it needs neither the journal nor a place among the running programs.
-    TaskInvocation attempt =
-        new TaskInvocation(TASK, 1, OPERATION, input, new Silent(), folders, 0, 0, true, false);
+    AttemptSpec attempt =
+        new AttemptSpec(TASK, 1, OPERATION, input, new Silent(), folders, 0, 0, true, false);
     ProgramAttempt running = slot.run(attempt);
     switch (running.outcome().join()) {
       case TaskOutcome.Succeeded _ -> {}
@@ -50,7 +50,7 @@ public final class ImageUnpacker {
   }
 
   /** A failure quotes the last line of the log. */
-  private record Silent() implements TaskInvocation.Listener {
+  private record Silent() implements AttemptSpec.Listener {
     @Override
     public void progress(double fraction, String message) {}
 

@@ -8,7 +8,7 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.SandboxSpec;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ record ImageVolumes(ProgramSlot.Parts slot, ImageTree root, OfferMounts offers, 
   private static final List<String> OF_SANDBOX = List.of("/proc", "/dev", "/sys", "/mycelium");
 
   /** The folder {@code COMPONENT@RESIDENT} beside the state folder, if the attempt has volumes. */
-  static Optional<Path> folder(ProgramSlot.Parts slot, TaskInvocation attempt) {
+  static Optional<Path> folder(ProgramSlot.Parts slot, AttemptSpec attempt) {
     return attempt.resident().isEmpty() || slot.program().sandbox().volumes().isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -42,7 +42,7 @@ record ImageVolumes(ProgramSlot.Parts slot, ImageTree root, OfferMounts offers, 
   }
 
   /** Creates the missing folders, and returns bubblewrap's words. Refuses a service's replica. */
-  List<String> mounts(TaskInvocation attempt) throws AttemptException, IOException {
+  List<String> mounts(AttemptSpec attempt) throws AttemptException, IOException {
     Optional<Path> all = folder(slot, attempt);
     if (all.isEmpty()) {
       // A service may have come to this release after it was added.

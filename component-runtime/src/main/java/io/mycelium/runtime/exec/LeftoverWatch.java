@@ -1,6 +1,6 @@
 package io.mycelium.runtime.exec;
 
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ final class LeftoverWatch {
 
   private final Supplier<Leftovers> look;
   private final Duration period;
-  private final TaskInvocation.Listener listener;
+  private final AttemptSpec.Listener listener;
   private final LongConsumer workEnded;
   private @Nullable Leftovers last;
   private long lastNanos;
@@ -35,7 +35,7 @@ final class LeftoverWatch {
   LeftoverWatch(
       Supplier<Leftovers> look,
       Duration grace,
-      TaskInvocation.Listener listener,
+      AttemptSpec.Listener listener,
       LongConsumer workEnded) {
     this.look = look;
     this.period = Collections.max(List.of(grace, MIN_PERIOD));

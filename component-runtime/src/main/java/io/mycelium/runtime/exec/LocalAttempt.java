@@ -4,7 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.AttemptFolders;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -18,8 +18,8 @@ public record LocalAttempt(TaskId task, long attempt, Path kept, Path fresh) {
   /** The file of the component's settings, in the folder of the secrets. */
   public static final String SETTINGS_FILE = AttemptSettings.FILE;
 
-  private static final TaskInvocation.Listener SILENT =
-      new TaskInvocation.Listener() {
+  private static final AttemptSpec.Listener SILENT =
+      new AttemptSpec.Listener() {
         @Override
         public void progress(double fraction, String message) {}
 
@@ -30,7 +30,7 @@ public record LocalAttempt(TaskId task, long attempt, Path kept, Path fresh) {
   /** The {@code MYCELIUM_} variables, without those of the input and the settings. */
   public Map<String, String> variables(NodeId node, int milliCpus, long memoryBytes) {
     return AttemptCommand.variables(
-        new TaskInvocation(
+        new AttemptSpec(
             task,
             attempt,
             "",

@@ -7,7 +7,7 @@ import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.UsageMeter;
 import io.mycelium.runtime.context.SlotDirectory;
@@ -49,7 +49,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private static final int MAX_QUOTED_LENGTH = 300;
 
   private final ProgramSlot.Parts slot;
-  private final TaskInvocation invocation;
+  private final AttemptSpec spec;
   private final LongSupplier nanos;
   private final Optional<Supervision> supervision;
 
@@ -71,17 +71,17 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private boolean hasSecrets;
   private SecretMask mask = SecretMask.NONE;
 
-  ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
+  ProgramAttempt(ProgramSlot.Parts slot, AttemptSpec spec) {
     this.slot = slot;
-    this.invocation = invocation;
+    this.spec = spec;
     this.nanos = slot.node().nanos();
-    this.supervision = Supervision.of(slot, invocation);
-    this.resumes = invocation.resumes();
+    this.supervision = Supervision.of(slot, spec);
+    this.resumes = spec.resumes();
   }
 
   /** Queues the attempt, which runs as soon as the node has room. */
   void enqueue() {
-    if (invocation.isCheck() || resumes) {
+    if (spec.isCheck() || resumes) {
       // A check that waited behind other programs would end a healthy attempt.
       slot.threads().execute(this);
       return;
@@ -90,11 +90,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
         .add(
             this,
             new ProgramQueue.Need(slot.memoryBytes(), slot.claim()),
-            invocation.priority(),
-            new Lane(invocation.submitter(), invocation.job()),
+            spec.priority(),
+            new Lane(spec.submitter(), spec.job()),
             why -> {
               waited = true;
-              invocation.listener().progress(0, why);
+              spec.listener().progress(0, why);
             });
   }
 
@@ -104,7 +104,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     TaskOutcome result = new TaskOutcome.Failed("the node could not run the program");
     try {
       if (waited) {
-        invocation.listener().progress(0, "");
+        spec.listener().progress(0, "");
       }
       if (killAtNanos == null) {
         result = execute();
@@ -116,13 +116,13 @@ final class ProgramAttempt implements RunningTask, Runnable {
     } finally {
       limits = null;
       slot.claim().release();
-      if (!invocation.isCheck() && !resumes) {
+      if (!spec.isCheck() && !resumes) {
         slot.queue().release(slot.memoryBytes());
       }
       watchState();
       // Only a program in a sandbox is ever adopted.
       if (slot.sandbox() == null && !resumes) {
-        invocation.listener().had(HiddenInput.MACHINE);
+        spec.listener().had(HiddenInput.MACHINE);
       }
       TaskOutcome end = killAtNanos == null ? result : new TaskOutcome.Cancelled();
       supervised().ifPresent(folder -> folder.store(end));
@@ -149,31 +149,31 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     ProgramFolders folders =
         ProgramFolders.create(
-            WorkingFolder.of(slot, invocation.folders()),
+            WorkingFolder.of(slot, spec.folders()),
             slot.request().storage().data(),
-            invocation.folders());
+            spec.folders());
     if (!resumes) {
       stateStaysEmpty = StateWatch.staysEmpty(folders.state());
     }
     try (AttemptSettings _ =
-        new AttemptSettings(slot.request().facilities(), invocation, folders.secrets())) {
+        new AttemptSettings(slot.request().facilities(), spec, folders.secrets())) {
       // Secrets come from the journal, whose outage must not fail a check.
-      if (!resumes && !invocation.isCheck()) {
+      if (!resumes && !spec.isCheck()) {
         writeSecrets(folders.secrets());
       }
       if (hasSecrets) {
-        mask = new MaskFile(invocation.folders().root()).read();
+        mask = new MaskFile(spec.folders().root()).read();
       }
       if (resumes) {
         return supervise(
-            AttemptProcess.adopt(slot, invocation, supervision.orElseThrow()), folders);
+            AttemptProcess.adopt(slot, spec, supervision.orElseThrow()), folders);
       }
       new WorkingFolder(slot, folders).prepare();
-      return invocation.listener().isBatched()
+      return spec.listener().isBatched()
               && !slot.spec().scratch()
               && slot.root().isEmpty()
               && slot.sandbox() != null
-              && invocation.port() == 0
+              && spec.port() == 0
           ? superviseBatch(folders)
           : start(folders);
     } catch (AttemptException e) {
@@ -195,9 +195,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   private TaskOutcome start(ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    try (StartPace.Place _ = invocation.isCheck() ? null : slot.queue().pace().enter()) {
+    try (StartPace.Place _ = spec.isCheck() ? null : slot.queue().pace().enter()) {
       return killAtNanos == null
-          ? supervise(AttemptProcess.start(slot, invocation, folders, supervision), folders)
+          ? supervise(AttemptProcess.start(slot, spec, folders, supervision), folders)
           : new TaskOutcome.Cancelled();
     }
   }
@@ -205,17 +205,17 @@ final class ProgramAttempt implements RunningTask, Runnable {
   /** Runs items for as long as their sandbox can be used again; returns the outcome of the last. */
   private TaskOutcome superviseBatch(ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    try (SharedSandbox sandbox = new SharedSandbox(slot, invocation, folders)) {
-      for (TaskInvocation item = invocation; ; ) {
+    try (SharedSandbox sandbox = new SharedSandbox(slot, spec, folders)) {
+      for (AttemptSpec item = spec; ; ) {
         TaskOutcome ended = supervise(sandbox.start(item), folders);
-        Optional<TaskInvocation.Next> next =
+        Optional<AttemptSpec.Next> next =
             killAtNanos == null && slot.state().overQuota() == null && sandbox.reset()
-                ? invocation.listener().next(ended)
+                ? spec.listener().next(ended)
                 : Optional.empty();
         if (next.isEmpty()) {
           return ended;
         }
-        item = invocation.of(next.get());
+        item = spec.of(next.get());
       }
     }
   }
@@ -233,7 +233,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
           values.add(value.get());
         }
       }
-      new MaskFile(invocation.folders().root()).write(values);
+      new MaskFile(spec.folders().root()).write(values);
     }
   }
 
@@ -255,7 +255,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   private TaskOutcome supervise(AttemptProcess child, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    StdoutFile stdout = new StdoutFile(invocation.folders().root());
+    StdoutFile stdout = new StdoutFile(spec.folders().root());
     AttemptLimits measured =
         new AttemptLimits(
             slot,
@@ -267,9 +267,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
                         stdout.path(),
                         folders.overlay()))
                 .toList(),
-            invocation.listener()::outOfRoom);
+            spec.listener()::outOfRoom);
     AttemptOutput output =
-        new AttemptOutput(invocation, mask, slot.node().programs().maxDiskBytes());
+        new AttemptOutput(spec, mask, slot.node().programs().maxDiskBytes());
     UsageMeter meter = new UsageMeter(child.held(), nanos);
     boolean drained;
     boolean onlyHelpers;
@@ -285,16 +285,16 @@ final class ProgramAttempt implements RunningTask, Runnable {
           new LeftoverWatch(
               () -> Leftovers.of(child.leftovers(seen), stdout.sizeBytes() + outputBytes(folders)),
               slot.node().programs().stopGrace(),
-              invocation.listener(),
+              spec.listener(),
               meter::endAt);
       onlyHelpers = awaitExit(child, output, measured, leftovers, meter);
       measured.checkQuota();
       mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
       meter.endAt(nanos.getAsLong());
-      child.awaitOthers(invocation, () -> killAtNanos != null);
+      child.awaitOthers(spec, () -> killAtNanos != null);
     } finally {
       Optional<SupervisedFolder> adopted = supervised().filter(_ -> resumes);
-      invocation.listener().used(meter.usage(adopted.map(folder -> folder.report().ran())));
+      spec.listener().used(meter.usage(adopted.map(folder -> folder.report().ran())));
       left = child.end();
       drained = child.process().drain(output, slot.node().processes().kill());
     }
@@ -307,7 +307,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     child.process().requireWholeOutput(output);
     if (onlyHelpers) {
-      invocation.listener().log(AttemptProcess.KILLED);
+      spec.listener().log(AttemptProcess.KILLED);
     }
     // A sandbox that was killed with its helpers does not have the program's status.
     int status = onlyHelpers ? 0 : child.process().status();
@@ -454,7 +454,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   /** The memory that the attempt holds among the node's programs, if it is of such a task. */
   long reservedBytes(Predicate<TaskId> tasks) {
-    return started && !invocation.isCheck() && tasks.test(invocation.task())
+    return started && !spec.isCheck() && tasks.test(spec.task())
         ? slot.memoryBytes()
         : 0;
   }
@@ -468,14 +468,14 @@ final class ProgramAttempt implements RunningTask, Runnable {
   public boolean hasClosedOutputs() {
     return outcome.isDone()
         && left.isEmpty()
-        && ClosedOutputs.dependOnState(slot, invocation)
+        && ClosedOutputs.dependOnState(slot, spec)
         && stateStaysEmpty.getAsBoolean();
   }
 
   private void watchState() {
     if (!hasUsedState && !stateStaysEmpty.getAsBoolean()) {
       hasUsedState = true;
-      invocation.listener().had(HiddenInput.STATE);
+      spec.listener().had(HiddenInput.STATE);
     }
   }
 

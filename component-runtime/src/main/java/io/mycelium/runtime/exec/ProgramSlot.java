@@ -9,7 +9,7 @@ import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.SlotRefusedException;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.context.QuotaWatch;
 import io.mycelium.runtime.context.SlotDirectory;
@@ -75,7 +75,7 @@ final class ProgramSlot implements LoadedSlot {
      * The parts of one attempt. A health check runs in all files of the component, and shares the
      * devices of the attempt that it checks.
      */
-    Parts of(TaskInvocation attempt, List<ImageTree> its) {
+    Parts of(AttemptSpec attempt, List<ImageTree> its) {
       OperationSpec own = program.specOf(attempt.operation());
       return new Parts(
           node,
@@ -214,7 +214,7 @@ final class ProgramSlot implements LoadedSlot {
   }
 
   @Override
-  public synchronized ProgramAttempt run(TaskInvocation invocation) {
+  public synchronized ProgramAttempt run(AttemptSpec spec) {
     if (unloading) {
       throw SlotRefusedException.unloads(name());
     }
@@ -225,9 +225,9 @@ final class ProgramSlot implements LoadedSlot {
     ProgramAttempt attempt =
         new ProgramAttempt(
             parts.of(
-                invocation,
+                spec,
                 images.stream().map(image -> image.treeFor(request().component())).toList()),
-            invocation);
+            spec);
     images.forEach(image -> image.addUser(attempt));
     attempts.add(attempt);
     var _ = attempt.outcome().thenRun(() -> attempts.remove(attempt));

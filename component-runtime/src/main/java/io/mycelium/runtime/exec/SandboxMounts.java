@@ -3,7 +3,7 @@ package io.mycelium.runtime.exec;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ record SandboxMounts(
   private static final Pattern LOW_PORT = Pattern.compile("(?i)(bind|listen).*permission denied");
   private static final Pattern READ_ONLY = Pattern.compile("(?i)read-only file system");
 
-  static SandboxMounts of(ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
+  static SandboxMounts of(ProgramSlot.Parts slot, AttemptSpec attempt, ProgramFolders folders)
       throws AttemptException, IOException {
     SandboxSpec spec = slot.program().sandbox();
     ImageTree root = slot.root().orElse(null);
@@ -76,7 +76,7 @@ record SandboxMounts(
   }
 
   /** A health command is the author's own, and so runs in the component's files. */
-  private static Path workdir(ProgramSlot.Parts slot, TaskInvocation attempt) {
+  private static Path workdir(ProgramSlot.Parts slot, AttemptSpec attempt) {
     Program.Operation operation = slot.program().operations().get(attempt.operation());
     String named = slot.program().sandbox().workdirs().get(attempt.operation());
     return named == null || (attempt.isCheck() && operation != null && operation.health() != null)
@@ -101,7 +101,7 @@ record SandboxMounts(
   }
 
   /** The word to execute. Only the sandbox can look up the programs of an image. */
-  static String executable(ProgramSlot.Parts slot, TaskInvocation attempt, String word) {
+  static String executable(ProgramSlot.Parts slot, AttemptSpec attempt, String word) {
     boolean own =
         !word.contains("/")
             && workdir(slot, attempt).equals(ProgramFolders.SANDBOXED.component())

@@ -2,7 +2,7 @@ package io.mycelium.runtime.exec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -50,7 +50,7 @@ final class SharedSandbox implements AutoCloseable {
   private @Nullable SandboxedCommand last;
 
   /** Starts it. The calling thread must live until it is closed. */
-  SharedSandbox(ProgramSlot.Parts slot, TaskInvocation first, ProgramFolders folders)
+  SharedSandbox(ProgramSlot.Parts slot, AttemptSpec first, ProgramFolders folders)
       throws AttemptException, IOException {
     this.slot = slot;
     this.folders = folders;
@@ -84,7 +84,7 @@ final class SharedSandbox implements AutoCloseable {
   }
 
   /** The process of an item, paused. */
-  AttemptProcess start(TaskInvocation item) throws AttemptException, IOException {
+  AttemptProcess start(AttemptSpec item) throws AttemptException, IOException {
     AttemptProcess.Line line = AttemptProcess.line(slot, item, folders);
     line.logWarnings(item);
     if (!Arrays.equals(input, item.input())) {

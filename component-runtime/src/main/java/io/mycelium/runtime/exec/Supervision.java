@@ -1,7 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.runtime.Adoptable;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.Uptime;
 import io.mycelium.runtime.supervisor.AttemptRecord;
@@ -20,13 +20,13 @@ final class Supervision {
   private static final int ULIMIT_BLOCK_BYTES = 512;
 
   private final ProgramSlot.Parts slot;
-  private final TaskInvocation attempt;
+  private final AttemptSpec attempt;
   private final Adoptable node;
   private volatile @Nullable SupervisedFolder folder;
   private volatile boolean withdrawn;
   private boolean hasSecrets;
 
-  private Supervision(ProgramSlot.Parts slot, TaskInvocation attempt, Adoptable node) {
+  private Supervision(ProgramSlot.Parts slot, AttemptSpec attempt, Adoptable node) {
     this.slot = slot;
     this.attempt = attempt;
     this.node = node;
@@ -35,7 +35,7 @@ final class Supervision {
   /**
    * Empty for an attempt that ends with this JVM. Only a sandbox shows all processes of a program.
    */
-  static Optional<Supervision> of(ProgramSlot.Parts slot, TaskInvocation attempt) {
+  static Optional<Supervision> of(ProgramSlot.Parts slot, AttemptSpec attempt) {
     return attempt
         .listener()
         .adoptable()

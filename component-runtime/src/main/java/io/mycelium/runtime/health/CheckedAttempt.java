@@ -4,7 +4,7 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import java.time.Duration;
 import java.util.Objects;
@@ -50,15 +50,15 @@ public final class CheckedAttempt implements RunningTask {
    * @throws RejectedExecutionException if the slot refuses the attempt, or no port is free
    */
   public static RunningTask start(
-      Function<TaskInvocation, RunningTask> slot,
-      TaskInvocation invocation,
+      Function<AttemptSpec, RunningTask> slot,
+      AttemptSpec spec,
       HealthCheck check,
       Consumer<Health> listener) {
-    TaskInvocation attempt =
-        invocation.on(
-            invocation.resumes()
-                ? invocation.listener().adoptable().orElseThrow().port()
-                : AttemptPorts.take(invocation.task(), invocation.port()));
+    AttemptSpec attempt =
+        spec.on(
+            spec.resumes()
+                ? spec.listener().adoptable().orElseThrow().port()
+                : AttemptPorts.take(spec.task(), spec.port()));
     CheckedAttempt checked;
     try {
       checked =
@@ -75,7 +75,7 @@ public final class CheckedAttempt implements RunningTask {
     return checked;
   }
 
-  private static void releasePort(TaskInvocation attempt) {
+  private static void releasePort(AttemptSpec attempt) {
     if (!attempt.resumes()) {
       AttemptPorts.release(attempt.port());
     }

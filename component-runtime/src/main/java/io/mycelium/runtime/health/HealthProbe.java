@@ -5,7 +5,7 @@ import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.mask.MaskFile;
@@ -29,14 +29,14 @@ import java.util.regex.Pattern;
 
 /** Runs one check of an attempt. Blocks. */
 record HealthProbe(
-    HealthCheck check, TaskInvocation attempt, Function<TaskInvocation, RunningTask> slot) {
+    HealthCheck check, AttemptSpec attempt, Function<AttemptSpec, RunningTask> slot) {
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
   private static final int STATUS_BYTES = "HTTP/1.1 200".length();
   private static final Duration SKIP_LIMIT = Duration.ofMillis(200);
   private static final int MAX_PROBLEM_LENGTH = 200;
 
-  static final TaskInvocation.Listener SILENT =
-      new TaskInvocation.Listener() {
+  static final AttemptSpec.Listener SILENT =
+      new AttemptSpec.Listener() {
         @Override
         public void progress(double fraction, String message) {}
 
@@ -128,7 +128,7 @@ record HealthProbe(
     try {
       RunningTask running =
           slot.apply(
-              new TaskInvocation(
+              new AttemptSpec(
                   attempt.task(),
                   attempt.attempt(),
                   operation,

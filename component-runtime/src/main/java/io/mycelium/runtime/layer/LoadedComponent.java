@@ -4,7 +4,7 @@ import io.mycelium.api.Version;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotRefusedException;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.lease.LeasedSlot;
 import io.mycelium.runtime.lease.SlotHandle;
@@ -83,14 +83,14 @@ public final class LoadedComponent implements LoadedSlot {
    *     used up its quota
    */
   @Override
-  public RunningTask run(TaskInvocation invocation) {
+  public RunningTask run(AttemptSpec spec) {
     SlotHandle handle = uses.take();
     if (handle == null) {
       throw uses.isRevoked()
           ? SlotRefusedException.unloads(name)
           : SlotRefusedException.full(name, uses.taken(), uses.limit());
     }
-    TaskRun run = new TaskRun(invocation, ports.thinner(invocation.listener()));
+    TaskRun run = new TaskRun(spec, ports.thinner(spec.listener()));
     boolean started = false;
     try {
       begin(run);

@@ -1,7 +1,7 @@
 package io.mycelium.runtime.layer;
 
 import io.mycelium.runtime.RuntimeLimits;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.services.ServiceEndpoint;
 import io.mycelium.runtime.unload.UnloadProof;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,7 +24,7 @@ record Ports(
     UnloadProof proof,
     ServiceEndpoint services,
     SlotMeasures measures) {
-  ProgressThinner thinner(TaskInvocation.Listener listener) {
+  ProgressThinner thinner(AttemptSpec.Listener listener) {
     return new ProgressThinner(listener, timer, nanos, limits.progressInterval());
   }
 }

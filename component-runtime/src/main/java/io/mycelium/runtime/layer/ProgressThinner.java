@@ -1,7 +1,7 @@
 package io.mycelium.runtime.layer;
 
 import io.mycelium.runtime.FailureText;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +14,7 @@ final class ProgressThinner {
 
   private record Report(double fraction, String message) {}
 
-  private final TaskInvocation.Listener listener;
+  private final AttemptSpec.Listener listener;
   private final ScheduledExecutorService timer;
   private final LongSupplier nanos;
   private final long intervalNanos;
@@ -25,7 +25,7 @@ final class ProgressThinner {
   private long lastNanos;
 
   ProgressThinner(
-      TaskInvocation.Listener listener,
+      AttemptSpec.Listener listener,
       ScheduledExecutorService timer,
       LongSupplier nanos,
       Duration interval) {

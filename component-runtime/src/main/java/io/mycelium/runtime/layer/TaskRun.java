@@ -8,7 +8,7 @@ import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.StatusText;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.TerminalLine;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ final class TaskRun implements TaskContext, RunningTask {
   private static final TaskOutcome ABANDONED =
       new TaskOutcome.Failed("the task did not end when its component was unloaded");
 
-  private final TaskInvocation invocation;
+  private final AttemptSpec spec;
   private final ProgressThinner progress;
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
@@ -39,13 +39,13 @@ final class TaskRun implements TaskContext, RunningTask {
   private boolean ended;
   private volatile FailureCode code = FailureCode.OPERATION_FAILED;
 
-  TaskRun(TaskInvocation invocation, ProgressThinner progress) {
-    this.invocation = invocation;
+  TaskRun(AttemptSpec spec, ProgressThinner progress) {
+    this.spec = spec;
     this.progress = progress;
   }
 
   String name() {
-    return "task " + invocation.task() + "/" + invocation.attempt();
+    return "task " + spec.task() + "/" + spec.attempt();
   }
 
   /** Runs to the end on the calling thread. */
@@ -127,22 +127,22 @@ final class TaskRun implements TaskContext, RunningTask {
 
   @Override
   public TaskId task() {
-    return invocation.task();
+    return spec.task();
   }
 
   @Override
   public long attempt() {
-    return invocation.attempt();
+    return spec.attempt();
   }
 
   @Override
   public String operation() {
-    return invocation.operation();
+    return spec.operation();
   }
 
   @Override
   public byte[] input() {
-    return invocation.input().clone();
+    return spec.input().clone();
   }
 
   @Override
@@ -157,12 +157,12 @@ final class TaskRun implements TaskContext, RunningTask {
 
   @Override
   public int port() {
-    if (invocation.port() == 0) {
+    if (spec.port() == 0) {
       throw new IllegalStateException(
           "operation '%s' has no port: declare a health check for it in extension.json"
               .formatted(operation()));
     }
-    return invocation.port();
+    return spec.port();
   }
 
   /** A folder that was created after the end would never be deleted. */
@@ -170,7 +170,7 @@ final class TaskRun implements TaskContext, RunningTask {
     if (ended || outcome.isDone()) {
       throw new IllegalStateException(name() + " has ended, and its folders are deleted");
     }
-    return invocation.folders();
+    return spec.folders();
   }
 
   @Override
@@ -187,7 +187,7 @@ final class TaskRun implements TaskContext, RunningTask {
   public void log(String line) {
     // Rendering takes memory for each character, so it stops well after the limit.
     String start = line.substring(0, Math.min(line.length(), 16 * MAX_LOG_LINE_LENGTH));
-    invocation.listener().log(FailureText.cut(TerminalLine.shown(start), MAX_LOG_LINE_LENGTH));
+    spec.listener().log(FailureText.cut(TerminalLine.shown(start), MAX_LOG_LINE_LENGTH));
   }
 
   @Override

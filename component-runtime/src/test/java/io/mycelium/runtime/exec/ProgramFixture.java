@@ -25,7 +25,7 @@ import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LeaseFiles;
@@ -326,8 +326,8 @@ final class ProgramFixture implements AutoCloseable {
             .map(given -> new Supervised(given, logged != null, 0, log, this));
     List<String> progress = new CopyOnWriteArrayList<>();
     List<HiddenInput> hiddenInputs = new CopyOnWriteArrayList<>();
-    TaskInvocation.Listener listener =
-        new TaskInvocation.Listener() {
+    AttemptSpec.Listener listener =
+        new AttemptSpec.Listener() {
           @Override
           public void had(HiddenInput hiddenInput) {
             hiddenInputs.add(hiddenInput);
@@ -350,11 +350,11 @@ final class ProgramFixture implements AutoCloseable {
           }
 
           @Override
-          public Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
+          public Optional<AttemptSpec.Next> next(TaskOutcome outcome) {
             return Optional.ofNullable(items.poll())
                 .map(
                     item ->
-                        new TaskInvocation.Next(
+                        new AttemptSpec.Next(
                             new TaskId(task), item.getBytes(StandardCharsets.UTF_8)));
           }
 
@@ -371,7 +371,7 @@ final class ProgramFixture implements AutoCloseable {
     byte[] bytes = input.getBytes(StandardCharsets.UTF_8);
     return new Attempt(
         slot.run(
-            new TaskInvocation(
+            new AttemptSpec(
                 new TaskId(task),
                 3,
                 "run",

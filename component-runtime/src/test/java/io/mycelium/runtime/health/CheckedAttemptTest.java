@@ -9,7 +9,7 @@ import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
@@ -63,7 +63,7 @@ final class CheckedAttemptTest {
                     ? CompletableFuture.completedFuture(checks.get())
                     : new CompletableFuture<>(),
                 paused),
-        new TaskInvocation(
+        new AttemptSpec(
             TASK,
             1,
             "serve",
@@ -109,7 +109,7 @@ final class CheckedAttemptTest {
   }
 
   /** The listener of an adopted attempt. */
-  private static final class Adopted implements TaskInvocation.Listener, Adoptable {
+  private static final class Adopted implements AttemptSpec.Listener, Adoptable {
     @Override
     public void progress(double fraction, String message) {}
 
@@ -157,7 +157,7 @@ final class CheckedAttemptTest {
     HealthProbe probe =
         new HealthProbe(
             new HealthCheck(HealthCheck.Kind.OPERATION, List.of("check"), SHORT, SOON, SOON),
-            new TaskInvocation(TASK, 1, "serve", new byte[0], new Adopted(), folders),
+            new AttemptSpec(TASK, 1, "serve", new byte[0], new Adopted(), folders),
             _ -> new Run(CompletableFuture.completedFuture(failed), paused));
 
     assertThat(probe.problem()).isEqualTo("the check failed: bad ***");

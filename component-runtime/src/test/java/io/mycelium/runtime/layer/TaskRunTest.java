@@ -7,7 +7,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -58,8 +58,8 @@ final class TaskRunTest {
   @ValueSource(booleans = {false, true})
   void cancellation_isSeenOnlyAfterItsInterrupt_soNoneHitsTheCleanUp(boolean waits)
       throws InterruptedException {
-    TaskInvocation.Listener silent =
-        new TaskInvocation.Listener() {
+    AttemptSpec.Listener silent =
+        new AttemptSpec.Listener() {
           @Override
           public void progress(double fraction, String message) {}
 
@@ -69,7 +69,7 @@ final class TaskRunTest {
     try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       TaskRun run =
           new TaskRun(
-              new TaskInvocation(new TaskId("task"), 1, "run", new byte[0], silent),
+              new AttemptSpec(new TaskId("task"), 1, "run", new byte[0], silent),
               new ProgressThinner(silent, timer, () -> 0, Duration.ofSeconds(1)));
       Thread thread = new LateThread(() -> run.execute(observing(waits)));
       thread.start();

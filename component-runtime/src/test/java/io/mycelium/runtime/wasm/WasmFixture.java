@@ -12,7 +12,7 @@ import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -134,12 +134,12 @@ final class WasmFixture implements AutoCloseable {
 
   RunningTask start(LoadedSlot slot, String operation, String input) {
     return slot.run(
-        new TaskInvocation(
+        new AttemptSpec(
             new TaskId("t"),
             1,
             operation,
             input.getBytes(StandardCharsets.UTF_8),
-            new TaskInvocation.Listener() {
+            new AttemptSpec.Listener() {
               @Override
               public void progress(double fraction, String message) {
                 reports.add(fraction + " " + message);

@@ -13,7 +13,7 @@ import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.HiddenInput;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
@@ -148,15 +148,15 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     return batch.items().get(Math.min(index, batch.items().size() - 1)).number();
   }
 
-  private TaskInvocation.Next current() {
-    return new TaskInvocation.Next(job.task(number() - 1), batch.inputOf(batch.items().get(index)));
+  private AttemptSpec.Next current() {
+    return new AttemptSpec.Next(job.task(number() - 1), batch.inputOf(batch.items().get(index)));
   }
 
   private void runInNewFolders(SlotTasks slot) throws IOException, InterruptedException {
     Path folder = root.resolve(FOLDER + number());
     folders = new AttemptFolders(folder);
     stage(inputs.all(number()));
-    TaskInvocation.Next item = current();
+    AttemptSpec.Next item = current();
     startClock();
     running =
         slot.run(
@@ -292,7 +292,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   @Override
-  public synchronized Optional<TaskInvocation.Next> next(TaskOutcome how) {
+  public synchronized Optional<AttemptSpec.Next> next(TaskOutcome how) {
     List<TaskFile> own = inputs.own(number());
     if (isOverdue
         || !(how instanceof TaskOutcome.Succeeded)

@@ -11,7 +11,7 @@ import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.HiddenInput;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.health.Health;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
@@ -179,16 +179,16 @@ public interface SlotTasks {
     /** The attempt has stored these files; its outcome follows on the same thread. */
     default void stored(AttemptFiles files) {}
 
-    /** See {@link TaskInvocation.Listener#used}. */
+    /** See {@link AttemptSpec.Listener#used}. */
     default void used(AttemptUsage usage) {}
 
-    /** See {@link TaskInvocation.Listener#had}. */
+    /** See {@link AttemptSpec.Listener#had}. */
     default void had(HiddenInput hiddenInput) {}
 
     /** The node lacks disk space for the attempt; its failure follows. */
     default void outOfRoom() {}
 
-    /** See {@link TaskInvocation.Listener#adoptable}. */
+    /** See {@link AttemptSpec.Listener#adoptable}. */
     default Optional<Adoptable> adoptable() {
       return Optional.empty();
     }
@@ -199,13 +199,13 @@ public interface SlotTasks {
     /** See {@link Adoptable#lost}. */
     default void lost() {}
 
-    /** See {@link TaskInvocation.Listener#isBatched}. */
+    /** See {@link AttemptSpec.Listener#isBatched}. */
     default boolean isBatched() {
       return false;
     }
 
-    /** See {@link TaskInvocation.Listener#next}. */
-    default Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
+    /** See {@link AttemptSpec.Listener#next}. */
+    default Optional<AttemptSpec.Next> next(TaskOutcome outcome) {
       return Optional.empty();
     }
 

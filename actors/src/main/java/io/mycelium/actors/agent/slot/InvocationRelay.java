@@ -4,7 +4,7 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.HiddenInput;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.health.Health;
 import io.mycelium.runtime.mask.ReadSecrets;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param isProgram whether the attempt has masked its log already
  */
 record InvocationRelay(SlotTasks.Listener listener, ReadSecrets secrets, boolean isProgram)
-    implements TaskInvocation.Listener {
+    implements AttemptSpec.Listener {
   @Override
   public void progress(double fraction, String message) {
     listener.progress(fraction, secrets.masked(message));
@@ -62,7 +62,7 @@ record InvocationRelay(SlotTasks.Listener listener, ReadSecrets secrets, boolean
   }
 
   @Override
-  public Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
+  public Optional<AttemptSpec.Next> next(TaskOutcome outcome) {
     return listener.next(outcome);
   }
 }

@@ -30,7 +30,7 @@ import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.UnloadOutcome;
@@ -391,8 +391,8 @@ public final class RuntimeSlots implements Slots {
       InvocationRelay relay =
           new InvocationRelay(listener, secrets, isolation.isolation() == Isolation.PROGRAM);
       try {
-        TaskInvocation attempt =
-            new TaskInvocation(
+        AttemptSpec attempt =
+            new AttemptSpec(
                 call.holder().task(),
                 call.holder().attempt(),
                 call.operation(),

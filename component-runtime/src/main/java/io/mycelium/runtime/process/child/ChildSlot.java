@@ -12,7 +12,7 @@ import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.RuntimeLimits;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.ProcessTree;
@@ -171,7 +171,7 @@ final class ChildSlot {
     try {
       RunningTask running =
           loaded.run(
-              new TaskInvocation(
+              new AttemptSpec(
                       run.task(),
                       run.attempt(),
                       run.operation(),
@@ -222,7 +222,7 @@ final class ChildSlot {
   }
 
   /** Forwards an attempt's updates to the node. */
-  private final class ToTheNode implements TaskInvocation.Listener {
+  private final class ToTheNode implements AttemptSpec.Listener {
     private final long run;
 
     ToTheNode(long run) {

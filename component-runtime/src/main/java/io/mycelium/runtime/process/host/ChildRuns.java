@@ -3,7 +3,7 @@ package io.mycelium.runtime.process.host;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.process.protocol.ToChild;
 import java.util.List;
@@ -29,8 +29,8 @@ final class ChildRuns {
     return runs.size();
   }
 
-  RunningTask add(long number, TaskInvocation invocation) {
-    Run run = new Run(number, invocation);
+  RunningTask add(long number, AttemptSpec spec) {
+    Run run = new Run(number, spec);
     runs.put(number, run);
     return run;
   }
@@ -38,21 +38,21 @@ final class ChildRuns {
   void progress(long number, double fraction, String message) {
     Run known = runs.get(number);
     if (known != null && progress.take()) {
-      known.invocation.listener().progress(fraction, message);
+      known.spec.listener().progress(fraction, message);
     }
   }
 
   void status(long number, String json) {
     Run known = runs.get(number);
     if (known != null && known.statuses.take()) {
-      known.invocation.listener().status(json);
+      known.spec.listener().status(json);
     }
   }
 
   void line(long number, String text) {
     Run known = runs.get(number);
     if (known != null) {
-      known.invocation.listener().log(text);
+      known.spec.listener().log(text);
     }
   }
 
@@ -71,7 +71,7 @@ final class ChildRuns {
 
   private final class Run implements RunningTask {
     private final long number;
-    private final TaskInvocation invocation;
+    private final AttemptSpec spec;
     private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
 
     /** One budget for each run, so that no other run can make it lose its last status. */
@@ -79,9 +79,9 @@ final class ChildRuns {
 
     private volatile FailureCode code = FailureCode.OPERATION_FAILED;
 
-    Run(long number, TaskInvocation invocation) {
+    Run(long number, AttemptSpec spec) {
       this.number = number;
-      this.invocation = invocation;
+      this.spec = spec;
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotPrograms;
 import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.confinement.Confinement;
@@ -268,7 +268,7 @@ final class ProcessSlot implements LoadedSlot {
   }
 
   @Override
-  public RunningTask run(TaskInvocation invocation) {
+  public RunningTask run(AttemptSpec spec) {
     long number = numbers.incrementAndGet();
     RunningTask run;
     synchronized (this) {
@@ -280,17 +280,17 @@ final class ProcessSlot implements LoadedSlot {
       if (runs.size() >= LoadedComponent.MAX_RUNNING_TASKS) {
         throw SlotRefusedException.full(name(), runs.size(), LoadedComponent.MAX_RUNNING_TASKS);
       }
-      run = runs.add(number, invocation);
+      run = runs.add(number, spec);
     }
     link.tell(
         new ToChild.Run(
             number,
-            invocation.task(),
-            invocation.attempt(),
-            invocation.operation(),
-            invocation.input(),
-            invocation.folders().location().orElse(null),
-            invocation.port()));
+            spec.task(),
+            spec.attempt(),
+            spec.operation(),
+            spec.input(),
+            spec.folders().location().orElse(null),
+            spec.port()));
     return run;
   }
 

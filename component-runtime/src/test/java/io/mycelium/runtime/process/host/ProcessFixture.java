@@ -15,7 +15,7 @@ import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.confinement.CgroupConfinement;
@@ -157,12 +157,12 @@ public final class ProcessFixture {
 
   RunningTask start(LoadedSlot slot, String operation, String input, String task) {
     return slot.run(
-        new TaskInvocation(
+        new AttemptSpec(
             new TaskId(task),
             1,
             operation,
             input.getBytes(StandardCharsets.UTF_8),
-            new TaskInvocation.Listener() {
+            new AttemptSpec.Listener() {
               @Override
               public void progress(double fraction, String message) {
                 reports.add(fraction + " " + message);

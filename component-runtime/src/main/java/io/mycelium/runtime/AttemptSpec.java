@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings the only ones that its program sees; null to follow the component's
  * @param resident the name of the resident that owns its task; empty for none
  */
-public record TaskInvocation(
+public record AttemptSpec(
     TaskId task,
     long attempt,
     String operation,
@@ -89,7 +89,7 @@ public record TaskInvocation(
   public record Next(TaskId task, byte[] input) {}
 
   /** Refuses an input above the limit and an attempt below 1. */
-  public TaskInvocation {
+  public AttemptSpec {
     if (input.length > TaskContext.MAX_INPUT_BYTES) {
       throw new IllegalArgumentException(
           "input of task %s has %d bytes, limit %d"
@@ -101,7 +101,7 @@ public record TaskInvocation(
   }
 
   /** An attempt of an unknown submitter. */
-  public TaskInvocation(
+  public AttemptSpec(
       TaskId task,
       long attempt,
       String operation,
@@ -118,7 +118,7 @@ public record TaskInvocation(
   }
 
   /** An attempt without a port. */
-  public TaskInvocation(
+  public AttemptSpec(
       TaskId task,
       long attempt,
       String operation,
@@ -130,7 +130,7 @@ public record TaskInvocation(
   }
 
   /** An attempt of the default priority. */
-  public TaskInvocation(
+  public AttemptSpec(
       TaskId task,
       long attempt,
       String operation,
@@ -141,7 +141,7 @@ public record TaskInvocation(
   }
 
   /** An attempt that uses no files. */
-  public TaskInvocation(
+  public AttemptSpec(
       TaskId task, long attempt, String operation, byte[] input, Listener listener) {
     this(task, attempt, operation, input, listener, AttemptFolders.NONE);
   }
@@ -152,15 +152,15 @@ public record TaskInvocation(
   }
 
   /** A copy with a port. */
-  public TaskInvocation on(int chosen) {
-    return new TaskInvocation(
+  public AttemptSpec on(int chosen) {
+    return new AttemptSpec(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
         submitter, job, milliCpus, settings, resident);
   }
 
   /** A copy for the next item of its batch. */
-  public TaskInvocation of(Next next) {
-    return new TaskInvocation(
+  public AttemptSpec of(Next next) {
+    return new AttemptSpec(
         next.task(),
         attempt,
         operation,
