@@ -1,76 +1,95 @@
 package io.mycelium.runtime;
 
+import io.mycelium.api.FileLists;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to run.
+ * One attempt to run. The runner makes it of the task's order, and each step on the way to the
+ * process adds its own part. The process of a Java component makes one too, so it names only types
+ * of this module and of the component API.
  *
- * @param task the task
  * @param attempt its number, from 1
- * @param operation the operation's name
  * @param input at most {@link TaskContext#MAX_INPUT_BYTES} bytes
- * @param listener receives its progress and log lines
- * @param folders its input and output files
- * @param priority its priority if it has to wait on the node
+ * @param folders where its input and output files are
  * @param port the port that it may listen on; 0 for none
  * @param isCheck whether it is a health check of the attempt that has this port
- * @param standing whether a service or resident owns its task, so that nobody waits for a result
- * @param submitter whose turn it takes if it has to wait on the node; empty if that is unknown
- * @param job the job within that submitter's turn; empty for none
- * @param milliCpus the thousandths of processors that it has reserved
  * @param settings the only ones that its program sees; null to follow the component's
- * @param resident the name of the resident that owns its task; empty for none
+ * @param adoptable null if its program must end with this JVM
+ * @param batch null unless further items may follow in its sandbox
  */
 public record AttemptSpec(
     TaskId task,
     long attempt,
     String operation,
     byte[] input,
-    Listener listener,
+    Options options,
+    AttemptListener listener,
     AttemptFolders folders,
-    int priority,
     int port,
     boolean isCheck,
-    boolean standing,
-    String submitter,
-    String job,
-    int milliCpus,
     @Nullable Map<String, String> settings,
-    String resident) {
-  /** Receives a task's updates, on threads of the runtime and the task; must not block for long. */
-  public interface Listener {
-    /** The task's progress; throttled. */
-    void progress(double fraction, String message);
+    @Nullable Adoptable adoptable,
+    @Nullable Items batch) {
 
-    /** The task's status as JSON text, or empty; throttled like progress. */
-    default void status(String json) {}
+  /**
+   * What the task asks for. No step changes it.
+   *
+   * @param files its input files
+   * @param isBatch whether the task's input is a batch of a job's items
+   * @param erasable whether the task can be erased
+   * @param standing whether a service or resident owns the task, so that nobody waits for a result
+   * @param resident the name of that resident; empty for none
+   * @param baseline the live settings of its job or run; null for the current ones
+   * @param adoption null if the task would not adopt a program that outlives this JVM
+   */
+  public record Options(
+      List<FileLists.Entry> files,
+      boolean isBatch,
+      boolean erasable,
+      boolean standing,
+      String resident,
+      Claim claim,
+      @Nullable Map<String, String> baseline,
+      @Nullable Adoption adoption) {
+    /** A plain task without files. */
+    public static final Options NONE = plain(false);
 
-    /** A line for the task's log. */
-    void log(String line);
-
-    /** The resources that the attempt's program has used; its outcome follows. */
-    default void used(AttemptUsage usage) {}
-
-    /** The attempt's program has had this hidden input. The last call counts for its result. */
-    default void had(HiddenInput hiddenInput) {}
-
-    /** The node's disk has no room for what the attempt writes; its failure follows. */
-    default void outOfRoom() {}
-
-    /** Empty if the attempt must end with this JVM. */
-    default Optional<Adoptable> adoptable() {
-      return Optional.empty();
+    private static Options plain(boolean standing) {
+      return new Options(List.of(), false, false, standing, "", Claim.NONE, null, null);
     }
+  }
 
-    /** Whether the attempt is an item of a batch, so that {@link #next} may name another. */
-    default boolean isBatched() {
-      return false;
-    }
+  /**
+   * The attempt's claim on the node.
+   *
+   * @param milliCpus the thousandths of processors that it has reserved
+   * @param priority its priority if it has to wait
+   * @param submitter whose turn it takes then; empty if that is unknown
+   * @param job the job within that submitter's turn; empty for none
+   */
+  public record Claim(int milliCpus, int priority, String submitter, String job) {
+    /** No processors, and the default priority. */
+    public static final Claim NONE = new Claim(0, 0, "", "");
+  }
 
+  /**
+   * The task's terms for a program that outlives this JVM.
+   *
+   * @param resumes whether an earlier JVM has started the program, which must not start again
+   * @param continuation how long it runs on when the node is cut off
+   * @param lostAfter how long the task waits for it; null for the default
+   */
+  public record Adoption(boolean resumes, Duration continuation, @Nullable Duration lostAfter) {}
+
+  /** The further items of a batch. */
+  @FunctionalInterface
+  public interface Items {
     /**
      * Takes the outcome and the outputs of a program whose sandbox can run another item, and puts
      * that item's inputs into the same folders. May block.
@@ -78,15 +97,13 @@ public record AttemptSpec(
      * <p>INVARIANT: the sandbox still runs, so no path below the entries of the output folder may
      * be followed.
      *
-     * @return empty to end the sandbox; the outcome is then reported as usual
+     * @return empty to end the sandbox; the outcome is then that of the attempt
      */
-    default Optional<Next> next(TaskOutcome outcome) {
-      return Optional.empty();
-    }
+    Optional<Item> next(TaskOutcome outcome);
   }
 
-  /** The next item of a batch. */
-  public record Next(TaskId task, byte[] input) {}
+  /** An item of a batch. */
+  public record Item(TaskId task, byte[] input) {}
 
   /** Refuses an input above the limit and an attempt below 1. */
   public AttemptSpec {
@@ -100,81 +117,100 @@ public record AttemptSpec(
     }
   }
 
-  /** An attempt of an unknown submitter. */
-  public AttemptSpec(
-      TaskId task,
-      long attempt,
-      String operation,
-      byte[] input,
-      Listener listener,
-      AttemptFolders folders,
-      int priority,
-      int port,
-      boolean isCheck,
-      boolean standing) {
-    this(
-        task, attempt, operation, input, listener, folders, priority, port, isCheck, standing, "",
-        "", 0, null, "");
+  /** An attempt to which no step has added anything yet. */
+  public static AttemptSpec of(
+      TaskId task, long attempt, String operation, byte[] input, Options options) {
+    return new AttemptSpec(
+        task,
+        attempt,
+        operation,
+        input,
+        options,
+        AttemptListener.NONE,
+        AttemptFolders.NONE,
+        0,
+        false,
+        null,
+        null,
+        null);
   }
 
-  /** An attempt without a port. */
-  public AttemptSpec(
-      TaskId task,
-      long attempt,
-      String operation,
-      byte[] input,
-      Listener listener,
-      AttemptFolders folders,
-      int priority) {
-    this(task, attempt, operation, input, listener, folders, priority, 0, false, false);
-  }
-
-  /** An attempt of the default priority. */
-  public AttemptSpec(
-      TaskId task,
-      long attempt,
-      String operation,
-      byte[] input,
-      Listener listener,
-      AttemptFolders folders) {
-    this(task, attempt, operation, input, listener, folders, 0);
-  }
-
-  /** An attempt that uses no files. */
-  public AttemptSpec(
-      TaskId task, long attempt, String operation, byte[] input, Listener listener) {
-    this(task, attempt, operation, input, listener, AttemptFolders.NONE);
+  /** An attempt of a plain task. */
+  public static AttemptSpec of(TaskId task, long attempt, String operation, byte[] input) {
+    return of(task, attempt, operation, input, Options.NONE);
   }
 
   /** Whether an earlier JVM has started its program. */
   public boolean resumes() {
-    return listener.adoptable().filter(Adoptable::resumes).isPresent();
+    return options.adoption() != null && options.adoption().resumes();
+  }
+
+  /** A copy with another listener. */
+  public AttemptSpec reportingTo(AttemptListener other) {
+    return new AttemptSpec(
+        task, attempt, operation, input, options, other, folders, port, isCheck, settings,
+        adoptable, batch);
+  }
+
+  /** A copy with its folders. */
+  public AttemptSpec in(AttemptFolders own) {
+    return new AttemptSpec(
+        task, attempt, operation, input, options, listener, own, port, isCheck, settings, adoptable,
+        batch);
   }
 
   /** A copy with a port. */
   public AttemptSpec on(int chosen) {
     return new AttemptSpec(
-        task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
-        submitter, job, milliCpus, settings, resident);
+        task, attempt, operation, input, options, listener, folders, chosen, isCheck, settings,
+        adoptable, batch);
   }
 
-  /** A copy for the next item of its batch. */
-  public AttemptSpec of(Next next) {
+  /** A copy with the settings that its program sees. */
+  public AttemptSpec withSettings(@Nullable Map<String, String> values) {
     return new AttemptSpec(
-        next.task(),
+        task, attempt, operation, input, options, listener, folders, port, isCheck, values,
+        adoptable, batch);
+  }
+
+  /** A copy whose program may outlive this JVM. */
+  public AttemptSpec adoptableBy(Adoptable node) {
+    return new AttemptSpec(
+        task, attempt, operation, input, options, listener, folders, port, isCheck, settings, node,
+        batch);
+  }
+
+  /** A copy for an item of a batch, which further ones may follow. */
+  public AttemptSpec forItem(Item item, Items further) {
+    return new AttemptSpec(
+        item.task(),
         attempt,
         operation,
-        next.input(),
+        item.input(),
+        options,
         listener,
         folders,
-        priority,
         port,
         isCheck,
-        standing,
-        submitter,
-        job,
-        milliCpus,
         settings,
-        resident);
+        adoptable,
+        further);
+  }
+
+  /** A silent check of this attempt, which needs neither the journal nor room on the node. */
+  public AttemptSpec check(String checking, AttemptFolders own) {
+    return new AttemptSpec(
+        task,
+        attempt,
+        checking,
+        input,
+        Options.plain(options.standing()),
+        AttemptListener.NONE,
+        own,
+        port,
+        true,
+        null,
+        null,
+        null);
   }
 }

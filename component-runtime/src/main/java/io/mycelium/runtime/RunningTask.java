@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** An attempt that runs or has ended. */
 public interface RunningTask {
-  /** Completes once with the outcome, never exceptionally. */
-  CompletableFuture<TaskOutcome> outcome();
+  /** Completes once, never exceptionally. */
+  CompletableFuture<AttemptResult> result();
 
-  /** The code of its failure, once the outcome is {@link TaskOutcome.Failed}. */
-  default FailureCode failureCode() {
-    return FailureCode.OPERATION_FAILED;
+  /** A new future of the result's outcome. */
+  default CompletableFuture<TaskOutcome> outcome() {
+    return result().thenApply(AttemptResult::outcome);
   }
 
   /**
@@ -41,5 +41,25 @@ public interface RunningTask {
   /** Whether it has ended, and no process can write its output files any more. */
   default boolean hasClosedOutputs() {
     return false;
+  }
+
+  /** An attempt that has ended already. */
+  static RunningTask ended(AttemptResult result) {
+    return of(CompletableFuture.completedFuture(result), () -> {});
+  }
+
+  /** An attempt that never waits for room on the node. */
+  static RunningTask of(CompletableFuture<AttemptResult> result, Runnable cancel) {
+    return new RunningTask() {
+      @Override
+      public CompletableFuture<AttemptResult> result() {
+        return result;
+      }
+
+      @Override
+      public void cancel() {
+        cancel.run();
+      }
+    };
   }
 }

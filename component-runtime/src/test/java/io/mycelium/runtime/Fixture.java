@@ -13,6 +13,7 @@ import io.mycelium.runtime.program.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -132,22 +133,19 @@ public final class Fixture implements AutoCloseable {
 
   public RunningTask start(LoadedComponent component, String operation, String task) {
     return component.run(
-        new AttemptSpec(
-            new TaskId(task),
-            1,
-            operation,
-            "in".getBytes(StandardCharsets.UTF_8),
-            new AttemptSpec.Listener() {
-              @Override
-              public void progress(double fraction, String message) {
-                reports.add(fraction + " " + message);
-              }
+        AttemptSpec.of(new TaskId(task), 1, operation, "in".getBytes(StandardCharsets.UTF_8))
+            .reportingTo(collecting(reports)));
+  }
 
-              @Override
-              public void log(String line) {
-                reports.add(line);
-              }
-            }));
+  /** A listener that collects progress and log lines. */
+  public static AttemptListener collecting(Collection<String> reports) {
+    return update -> {
+      if (update instanceof AttemptUpdate.Progress(double fraction, String message)) {
+        reports.add(fraction + " " + message);
+      } else if (update instanceof AttemptUpdate.Line(String text)) {
+        reports.add(text);
+      }
+    };
   }
 
   TaskOutcome run(LoadedComponent component, String operation) throws Exception {

@@ -199,7 +199,7 @@ class RunTest {
     RunningTask task = fixture.start(component, operation);
     Fixture.await(task.outcome());
 
-    assertThat(task.failureCode()).isEqualTo(code);
+    assertThat(task.result().join().code()).isEqualTo(code);
   }
 
   @Test

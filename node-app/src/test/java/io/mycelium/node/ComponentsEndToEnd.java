@@ -20,11 +20,11 @@ import io.mycelium.distribution.swarm.TransferLimits;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.TrustView;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -192,20 +192,11 @@ final class ComponentsEndToEnd {
 
   private static String run(LoadedComponent component, String operation, Map<String, String> input)
       throws Exception {
-    AttemptSpec task =
-        new AttemptSpec(new TaskId("t"), 1, operation, Json.bytes(input), new Silence());
+    AttemptSpec task = AttemptSpec.of(new TaskId("t"), 1, operation, Json.bytes(input));
     return switch (component.run(task).outcome().get(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
       case TaskOutcome.Succeeded(byte[] result) -> new String(result, StandardCharsets.UTF_8);
       case TaskOutcome.Failed(String reason) -> "failed: " + reason;
       case TaskOutcome.Cancelled() -> "cancelled";
     };
-  }
-
-  private static final class Silence implements AttemptSpec.Listener {
-    @Override
-    public void progress(double fraction, String message) {}
-
-    @Override
-    public void log(String line) {}
   }
 }

@@ -1,11 +1,11 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -24,19 +24,19 @@ final class SimulatedPrograms {
   /** One adoptable attempt. It is paused while its process is dead. */
   static final class Program {
     final String token;
-    final AdoptionTerms terms;
+    final AttemptSpec.Adoption terms;
     NodeProcess process;
 
     /** When it was last started, resumed or paused. */
     long sinceMs;
 
-    /** Reports its outcome; null until it has ended. */
-    @Nullable Consumer<SlotTasks.Listener> outcome;
+    /** Null until it has ended. */
+    @Nullable AttemptResult result;
 
     private long ranBeforeMs;
     private int announcedByUid;
 
-    private Program(NodeProcess process, AdoptionTerms terms) {
+    private Program(NodeProcess process, AttemptSpec.Adoption terms) {
       this.process = process;
       this.terms = terms;
       this.sinceMs = process.world.time.millis();
@@ -67,7 +67,7 @@ final class SimulatedPrograms {
   }
 
   /** Keeps a new program, and returns its token. */
-  String start(LeaseHolder attempt, NodeProcess process, AdoptionTerms terms) {
+  String start(LeaseHolder attempt, NodeProcess process, AttemptSpec.Adoption terms) {
     Program program = new Program(process, terms);
     kept.put(attempt, program);
     return program.token;
@@ -104,7 +104,7 @@ final class SimulatedPrograms {
     }
     kept.forEach(
         (attempt, program) -> {
-          if (restarting || program.process.dead || program.outcome != null) {
+          if (restarting || program.process.dead || program.result != null) {
             send(
                 process,
                 new AttemptOffer(

@@ -4,8 +4,12 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.event.TaskOrigin;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.fetch.Wanted;
-import io.mycelium.runtime.health.Health;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -70,7 +73,7 @@ final class SimulatedSlots implements Slots {
   /** One load of a release. */
   final class LoadedSlot implements Slots.Loaded, SlotTasks {
     final Wanted wanted;
-    private final Map<LeaseHolder, SlotTasks.Listener> attempts = new LinkedHashMap<>();
+    private final Map<LeaseHolder, Attempt> attempts = new LinkedHashMap<>();
     private final CompletableFuture<String> died = new CompletableFuture<>();
 
     private LoadedSlot(Wanted wanted) {
@@ -83,11 +86,14 @@ final class SimulatedSlots implements Slots {
     }
 
     @Override
-    public SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
-      if (call.resumes()) {
-        return resume(call, listener);
+    public RunningTask run(AttemptSpec spec) {
+      Attempt attempt = new Attempt(spec);
+      if (spec.resumes()) {
+        attempt.resume();
+      } else {
+        busyStep().ifPresentOrElse(attempt::startAfter, attempt::start);
       }
-      return busyStep().isPresent() ? new Queued(call, listener) : start(call, listener);
+      return attempt;
     }
 
     @Override
@@ -104,24 +110,103 @@ final class SimulatedSlots implements Slots {
       return process.world.faults.hit(Action.BUSY_NODE, process.machine.name);
     }
 
-    /** An attempt that waits for memory until the node is no longer busy. */
-    private final class Queued implements SlotTasks.Running {
-      private final SlotTasks.Listener listener;
-      private SlotTasks.Running started = () -> {};
-      private boolean waits = true;
+    /** One attempt. It waits for memory while the node is busy. */
+    private final class Attempt implements RunningTask {
+      private final AttemptSpec spec;
+      private final LeaseHolder holder;
+      private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
+      private boolean waits;
+      private boolean works;
 
-      Queued(SlotTasks.Call call, SlotTasks.Listener listener) {
-        this.listener = listener;
-        listener.progress(0, "not started");
+      Attempt(AttemptSpec spec) {
+        this.spec = spec;
+        this.holder = new LeaseHolder(spec.task(), spec.attempt());
+      }
+
+      void startAfter(Step busy) {
+        waits = true;
+        spec.listener().progress(0, "not started");
         process.afterMs(
-            Math.max(0, busyStep().orElseThrow().endMs() - process.world.time.millis()),
+            Math.max(0, busy.endMs() - process.world.time.millis()),
             () -> {
               if (waits) {
                 waits = false;
-                listener.progress(0, "");
-                started = start(call, listener);
+                spec.listener().progress(0, "");
+                start();
               }
             });
+      }
+
+      void start() {
+        process.world.safety.starts(holder, process);
+        AttemptSpec.Adoption terms = spec.options().adoption();
+        if (terms != null
+            && !process.restarting
+            && process.world.keptWork.components.contains(wanted.component().value())) {
+          String token = process.machine.programs.start(holder, process, terms);
+          spec.listener().tell(new AttemptUpdate.Declared(token));
+        }
+        work(0);
+      }
+
+      void resume() {
+        SimulatedPrograms.Program program = process.machine.programs.found(holder).orElseThrow();
+        program.resumeIn(process);
+        if (program.result != null) {
+          result.complete(program.result);
+        } else {
+          process.world.safety.resumes(holder, process);
+          work(program.ranMs());
+        }
+      }
+
+      private void work(long ranMs) {
+        String operation = spec.operation();
+        works = true;
+        attempts.put(holder, this);
+        if (!loaded.contains(LoadedSlot.this)) {
+          failAll();
+        } else if (TaskOrigin.claimedBy(holder.task()) instanceof TaskOrigin.Replica) {
+          if (!spec.resumes()) {
+            spec.listener().tell(new AttemptUpdate.Checked(PORT, false, "it starts"));
+          }
+          process.afterMs(
+              1_000, () -> spec.listener().tell(new AttemptUpdate.Checked(PORT, true, "")));
+        } else if (!operation.equals(ENDLESS)) {
+          long totalMs = Long.parseLong(operation.substring(operation.indexOf('-') + 1));
+          process.afterMs(Math.max(0, totalMs - ranMs), this::finish);
+        }
+      }
+
+      private void finish() {
+        if (spec.operation().startsWith("fail") && holder.attempt() <= 2) {
+          end("fails", AttemptResult.failed("as planned"));
+        } else if (process.world.faults.hit(Action.FULL_DISK, process.machine.name).isPresent()) {
+          end(Safety.NO_ROOM, AttemptResult.failed(Safety.NO_ROOM).outOfRoomIf(true));
+        } else {
+          end(Safety.SUCCEEDS, AttemptResult.succeeded(spec.input()));
+        }
+      }
+
+      void end(String how, AttemptResult end) {
+        if (stops(how)) {
+          process.machine.programs.of(holder).ifPresent(program -> program.result = end);
+          result.complete(end);
+        }
+      }
+
+      /** False if it has ended before. */
+      private boolean stops(String how) {
+        boolean ran = attempts.remove(holder, this);
+        if (ran) {
+          process.world.safety.ends(holder, how);
+        }
+        return ran;
+      }
+
+      @Override
+      public CompletableFuture<AttemptResult> result() {
+        return result;
       }
 
       @Override
@@ -133,94 +218,25 @@ final class SimulatedSlots implements Slots {
       public boolean giveBack() {
         boolean waited = waits;
         waits = false;
-        if (waited) {
-          listener.cancelled();
-        }
-        return waited;
+        return waited && result.complete(AttemptResult.CANCELLED);
       }
 
       @Override
       public void cancel() {
-        if (!giveBack()) {
-          started.cancel();
+        if (!giveBack() && works) {
+          process.machine.programs.forget(holder);
+          if (stops("stops")) {
+            process.afterMs(
+                process.world.time.draw(0, 500), () -> result.complete(AttemptResult.CANCELLED));
+          }
         }
-      }
-    }
-
-    private SlotTasks.Running start(SlotTasks.Call call, SlotTasks.Listener listener) {
-      process.world.safety.starts(call.holder(), process);
-      if (call.adoption() != null
-          && !process.restarting
-          && process.world.keptWork.components.contains(wanted.component().value())) {
-        listener.declared(
-            process.machine.programs.start(call.holder(), process, call.adoption().terms()));
-      }
-      return work(call, listener, 0);
-    }
-
-    private SlotTasks.Running resume(SlotTasks.Call call, SlotTasks.Listener listener) {
-      SimulatedPrograms.Program program =
-          process.machine.programs.found(call.holder()).orElseThrow();
-      program.resumeIn(process);
-      if (program.outcome != null) {
-        program.outcome.accept(listener);
-        return () -> {};
-      }
-      process.world.safety.resumes(call.holder(), process);
-      return work(call, listener, program.ranMs());
-    }
-
-    private SlotTasks.Running work(SlotTasks.Call call, SlotTasks.Listener listener, long ranMs) {
-      LeaseHolder holder = call.holder();
-      String operation = call.operation();
-      attempts.put(holder, listener);
-      if (!loaded.contains(this)) {
-        failAll();
-      } else if (TaskOrigin.claimedBy(holder.task()) instanceof TaskOrigin.Replica) {
-        if (!call.resumes()) {
-          listener.health(new Health(PORT, false, "it starts"));
-        }
-        process.afterMs(1_000, () -> listener.health(new Health(PORT, true, "")));
-      } else if (!operation.equals(ENDLESS)) {
-        long totalMs = Long.parseLong(operation.substring(operation.indexOf('-') + 1));
-        process.afterMs(Math.max(0, totalMs - ranMs), () -> finish(call));
-      }
-      return () -> {
-        process.machine.programs.forget(holder);
-        end(holder, "stops", to -> process.afterMs(process.world.time.draw(0, 500), to::cancelled));
-      };
-    }
-
-    private void finish(SlotTasks.Call call) {
-      LeaseHolder holder = call.holder();
-      if (call.operation().startsWith("fail") && holder.attempt() <= 2) {
-        end(holder, "fails", to -> to.failed("as planned"));
-      } else if (process.world.faults.hit(Action.FULL_DISK, process.machine.name).isPresent()) {
-        end(
-            holder,
-            Safety.NO_ROOM,
-            to -> {
-              to.outOfRoom();
-              to.failed(Safety.NO_ROOM);
-            });
-      } else {
-        end(holder, Safety.SUCCEEDS, to -> to.succeeded(call.input()));
-      }
-    }
-
-    private void end(LeaseHolder holder, String how, Consumer<SlotTasks.Listener> report) {
-      SlotTasks.Listener listener = attempts.remove(holder);
-      if (listener != null) {
-        process.world.safety.ends(holder, how);
-        process.machine.programs.of(holder).ifPresent(program -> program.outcome = report);
-        report.accept(listener);
       }
     }
 
     private void failAll() {
-      for (LeaseHolder holder : List.copyOf(attempts.keySet())) {
-        process.machine.programs.forget(holder);
-        end(holder, "ends with its slot", to -> to.failed("its slot has ended"));
+      for (Attempt attempt : List.copyOf(attempts.values())) {
+        process.machine.programs.forget(attempt.holder);
+        attempt.end("ends with its slot", AttemptResult.failed("its slot has ended"));
       }
     }
 

@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class FakeSlots implements Slots {
     return new Loaded() {
       @Override
       public SlotTasks tasks() {
-        return (call, listener) -> () -> {};
+        return _ -> RunningTask.of(new CompletableFuture<>(), () -> {});
       }
 
       @Override

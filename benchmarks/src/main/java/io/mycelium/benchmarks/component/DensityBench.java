@@ -7,8 +7,8 @@ import io.mycelium.benchmarks.measure.Samples;
 import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.layer.LoadedComponent;
@@ -168,7 +168,6 @@ public final class DensityBench implements Callable<Integer> {
   }
 
   private static AttemptSpec task() {
-    return new AttemptSpec(
-        new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0], UnloadCycles.SILENT);
+    return AttemptSpec.of(new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0]);
   }
 }

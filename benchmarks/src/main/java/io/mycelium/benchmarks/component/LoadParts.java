@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks.component;
 
-import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.RuntimeSlots;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.agent.slot.Tiers;
@@ -25,7 +25,9 @@ import io.mycelium.distribution.peer.TicketBook;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.source.DirectorySource;
 import io.mycelium.distribution.swarm.TransferLimits;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.NodeFacilities;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import java.io.IOException;
@@ -38,7 +40,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -172,14 +173,10 @@ final class LoadParts implements AutoCloseable {
                 manifest.manifest().version(),
                 manifest.manifest().root(),
                 ++generation));
-    CompletableFuture<String> ended = new CompletableFuture<>();
-    loaded
-        .tasks()
-        .run(
-            new SlotTasks.Call(new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0]),
-            new Ending(ended));
-    String outcome = ended.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    if (!outcome.isEmpty()) {
+    AttemptSpec task = AttemptSpec.of(new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0]);
+    TaskOutcome outcome =
+        loaded.tasks().run(task).outcome().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    if (!(outcome instanceof TaskOutcome.Succeeded)) {
       throw new RunFailedException("the task did not succeed: " + outcome);
     }
     return loaded;
@@ -202,29 +199,5 @@ final class LoadParts implements AutoCloseable {
     runtime.close();
     server.close();
     peerCache.close();
-  }
-
-  /** Completes with nothing when the task succeeds, else with the failure. */
-  private record Ending(CompletableFuture<String> ended) implements SlotTasks.Listener {
-    @Override
-    public void progress(double fraction, String message) {}
-
-    @Override
-    public void log(String line) {}
-
-    @Override
-    public void succeeded(byte[] result) {
-      ended.complete("");
-    }
-
-    @Override
-    public void failed(String reason) {
-      ended.complete(reason);
-    }
-
-    @Override
-    public void cancelled() {
-      ended.complete("it was cancelled");
-    }
   }
 }

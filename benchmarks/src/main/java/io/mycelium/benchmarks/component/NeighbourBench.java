@@ -8,11 +8,11 @@ import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.wasm.WasmLimits;
@@ -151,7 +151,7 @@ public final class NeighbourBench implements Callable<Integer> {
           neighbour,
           DISTURBED,
           () -> {
-            if (task.get().outcome().isDone()) {
+            if (task.get().result().isDone()) {
               succeed(task.getAndSet(start(offender, operation)));
             }
           });
@@ -174,8 +174,7 @@ public final class NeighbourBench implements Callable<Integer> {
   }
 
   private static RunningTask start(LoadedSlot slot, String operation) {
-    return slot.run(
-        new AttemptSpec(new TaskId("bench"), 1, operation, new byte[0], UnloadCycles.SILENT));
+    return slot.run(AttemptSpec.of(new TaskId("bench"), 1, operation, new byte[0]));
   }
 
   private static void succeed(RunningTask task) {

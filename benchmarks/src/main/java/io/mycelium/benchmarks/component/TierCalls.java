@@ -3,8 +3,8 @@ package io.mycelium.benchmarks.component;
 import io.mycelium.api.TaskId;
 import io.mycelium.benchmarks.measure.Samples;
 import io.mycelium.cli.startup.RunFailedException;
-import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.TaskOutcome;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,19 +26,6 @@ final class TierCalls {
   private static final double NANOS_PER_MICRO = 1000;
   private static final int MESSAGE_BYTES = 64;
   private static final TaskId TASK = new TaskId("bench");
-
-  private static final AttemptSpec.Listener DEAF =
-      new AttemptSpec.Listener() {
-        @Override
-        public void progress(double fraction, String message) {
-          // The benchmark ignores progress.
-        }
-
-        @Override
-        public void log(String line) {
-          // The benchmark ignores log lines.
-        }
-      };
 
   private final int warmUp;
   private final int count;
@@ -64,7 +51,7 @@ final class TierCalls {
     return measured(
         () -> {
           TaskOutcome outcome =
-              slot.run(new AttemptSpec(TASK, 1, operation, new byte[0], DEAF)).outcome().join();
+              slot.run(AttemptSpec.of(TASK, 1, operation, new byte[0])).outcome().join();
           if (!(outcome instanceof TaskOutcome.Succeeded)) {
             throw new RunFailedException("a call did not succeed: " + outcome);
           }

@@ -7,11 +7,11 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -44,15 +44,6 @@ final class UnloadCycles implements AutoCloseable {
   private static final String OPERATION = "monitor.history";
   private static final byte[] INPUT = {'{', '}'};
   private static final long QUOTA_BYTES = 100_000_000;
-  static final AttemptSpec.Listener SILENT =
-      new AttemptSpec.Listener() {
-        @Override
-        public void progress(double fraction, String message) {}
-
-        @Override
-        public void log(String line) {}
-      };
-
   private static final NodeId NODE = new NodeId("ab".repeat(32));
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -154,7 +145,7 @@ final class UnloadCycles implements AutoCloseable {
   }
 
   private AttemptSpec task() {
-    return new AttemptSpec(new TaskId("bench"), 1, OPERATION, INPUT, SILENT);
+    return AttemptSpec.of(new TaskId("bench"), 1, OPERATION, INPUT);
   }
 
   private LoadRequest request(long number) {

@@ -7,6 +7,10 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.node.attempt.KeptAttempts;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.fetch.BundleUses;
 import io.mycelium.runtime.fetch.Bundles;
 import io.mycelium.runtime.fetch.Wanted;
@@ -174,25 +178,27 @@ final class HostedSlots implements Bundles, Slots, SlotTasks {
   }
 
   @Override
-  public SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
-    AtomicBoolean running = new AtomicBoolean(call.input().length > 0);
-    if (!running.get()) {
+  public RunningTask run(AttemptSpec attempt) {
+    if (attempt.input().length == 0) {
       hasSucceeded.set(true);
-      listener.succeeded(new byte[0]);
-    } else if (call.adoption() != null) {
-      String token = pausedTokens.remove(call.holder());
+      return RunningTask.ended(AttemptResult.succeeded(new byte[0]));
+    }
+    LeaseHolder holder = new LeaseHolder(attempt.task(), attempt.attempt());
+    if (attempt.options().adoption() != null) {
+      String token = pausedTokens.remove(holder);
       if (token == null) {
         token = UUID.randomUUID().toString();
         starts.incrementAndGet();
       }
-      runningTokens.put(call.holder(), token);
-      listener.declared(token);
+      runningTokens.put(holder, token);
+      attempt.listener().tell(new AttemptUpdate.Declared(token));
     }
-    return () -> {
-      runningTokens.remove(call.holder());
-      if (running.getAndSet(false)) {
-        listener.cancelled();
-      }
-    };
+    CompletableFuture<AttemptResult> result = new CompletableFuture<>();
+    return RunningTask.of(
+        result,
+        () -> {
+          runningTokens.remove(holder);
+          result.complete(AttemptResult.CANCELLED);
+        });
   }
 }

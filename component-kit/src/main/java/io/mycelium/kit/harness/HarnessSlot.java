@@ -5,10 +5,10 @@ import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.AttemptSpec;
-import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.health.AttemptPorts;
 import java.io.IOException;
@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -87,15 +86,11 @@ public final class HarnessSlot {
     int port = AttemptPorts.take(new TaskId(id));
     RunningTask running =
         run(
-            new AttemptSpec(
-                    new TaskId(id),
-                    1,
-                    operation,
-                    json.getBytes(StandardCharsets.UTF_8),
-                    reports,
-                    folders)
+            AttemptSpec.of(new TaskId(id), 1, operation, json.getBytes(StandardCharsets.UTF_8))
+                .reportingTo(reports)
+                .in(folders)
                 .on(port));
-    var _ = running.outcome().thenRun(() -> AttemptPorts.release(port));
+    var _ = running.result().thenRun(() -> AttemptPorts.release(port));
     return new HarnessTask(
         "task %s '%s' of %s".formatted(id, operation, name()), reports, folders, running, port);
   }
@@ -115,19 +110,8 @@ public final class HarnessSlot {
     try {
       return component.run(spec);
     } catch (RejectedExecutionException e) {
-      return new Refused(String.valueOf(e.getMessage()));
+      return RunningTask.ended(AttemptResult.refused(e));
     }
-  }
-
-  /** A task that the slot refused to start. */
-  private record Refused(String reason) implements RunningTask {
-    @Override
-    public CompletableFuture<TaskOutcome> outcome() {
-      return CompletableFuture.completedFuture(new TaskOutcome.Failed(reason));
-    }
-
-    @Override
-    public void cancel() {}
   }
 
   /** Unloads the slot, even with running tasks, and waits until it is verified or leaked. */

@@ -2,8 +2,9 @@ package io.mycelium.kit.harness;
 
 import io.mycelium.api.json.Json;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptListener;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,7 +42,7 @@ public final class HarnessTask {
     this.name = name;
     this.reports = reports;
     this.running = running;
-    var _ = running.outcome().thenRun(reports::wake);
+    var _ = running.result().thenRun(reports::wake);
   }
 
   /**
@@ -53,26 +54,20 @@ public final class HarnessTask {
   public record Report(double fraction, String message) {}
 
   /** Collects the progress reports and log lines of a running task. */
-  static final class Reports implements AttemptSpec.Listener {
+  static final class Reports implements AttemptListener {
     private final List<Report> progress = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
     private String status = "";
 
     @Override
-    public synchronized void progress(double fraction, String message) {
-      progress.add(new Report(fraction, message));
-      notifyAll();
-    }
-
-    @Override
-    public synchronized void status(String json) {
-      status = json;
-      notifyAll();
-    }
-
-    @Override
-    public synchronized void log(String line) {
-      lines.add(line);
+    public synchronized void tell(AttemptUpdate update) {
+      switch (update) {
+        case AttemptUpdate.Progress(double fraction, String message) ->
+            progress.add(new Report(fraction, message));
+        case AttemptUpdate.Status(String json) -> status = json;
+        case AttemptUpdate.Line(String text) -> lines.add(text);
+        case AttemptUpdate.Checked _, AttemptUpdate.Declared _, AttemptUpdate.UsedState _ -> {}
+      }
       notifyAll();
     }
 
@@ -143,7 +138,7 @@ public final class HarnessTask {
 
   private void await(String what, BooleanSupplier wanted) {
     try {
-      if (!reports.await(wanted, () -> running.outcome().isDone(), WAIT_LIMIT.toNanos())) {
+      if (!reports.await(wanted, () -> running.result().isDone(), WAIT_LIMIT.toNanos())) {
         throw new AssertionError(
             "%s never reported %s; it %s, its log is %s".formatted(name, what, ended(), log()));
       }

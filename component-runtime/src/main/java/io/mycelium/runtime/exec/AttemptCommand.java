@@ -27,7 +27,9 @@ final class AttemptCommand {
     variables.put("MYCELIUM_ATTEMPT", Long.toString(attempt.attempt()));
     variables.put("MYCELIUM_NODE", node.value());
     // Programs take it as their number of threads.
-    variables.put("MYCELIUM_CPUS", Integer.toString(Math.max(1, attempt.milliCpus() / 1_000)));
+    variables.put(
+        "MYCELIUM_CPUS",
+        Integer.toString(Math.max(1, attempt.options().claim().milliCpus() / 1_000)));
     variables.put("MYCELIUM_MEMORY_BYTES", Long.toString(memoryBytes));
     return variables;
   }

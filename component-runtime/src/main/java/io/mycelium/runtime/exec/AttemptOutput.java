@@ -44,7 +44,7 @@ final class AttemptOutput {
     this.mask = mask;
     this.stdout = new StdoutFile(attempt.folders().root());
     // A logged line may become the reason of a failure, and a check's may show a secret.
-    this.logsStdout = attempt.standing() && !attempt.isCheck();
+    this.logsStdout = attempt.options().standing() && !attempt.isCheck();
     this.maxBytes = Math.min(maxBytes, StoredFile.MAX_BYTES);
     this.log = attempt.listener()::log;
   }

@@ -203,7 +203,7 @@ final class AttemptProcess {
     FieldVariables settings =
         FieldVariables.ofSettings(AttemptSettings.values(slot.request().facilities(), attempt));
     // A service that has run with such an input must still start after an upgrade.
-    if (!attempt.standing() && !attempt.isCheck()) {
+    if (!attempt.options().standing() && !attempt.isCheck()) {
       AttemptCommand.requireValues(operation, input);
     }
     variables.putAll(input.values());
@@ -263,7 +263,7 @@ final class AttemptProcess {
 
   static Linger linger(ProgramSlot.Parts slot, AttemptSpec attempt) {
     Duration grace = attempt.isCheck() ? Duration.ZERO : slot.node().programs().stopGrace();
-    return attempt.standing()
+    return attempt.options().standing()
         ? new Linger(Collections.min(List.of(grace, MAX_STANDING_LINGER)), false)
         : new Linger(grace, !attempt.isCheck());
   }

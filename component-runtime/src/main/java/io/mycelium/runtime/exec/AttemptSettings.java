@@ -4,9 +4,9 @@ import io.mycelium.api.Configuration;
 import io.mycelium.api.Registration;
 import io.mycelium.api.json.Json;
 import io.mycelium.distribution.AtomicFile;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.NodeFacilities;
-import io.mycelium.runtime.AttemptSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +23,7 @@ final class AttemptSettings implements AutoCloseable {
   private final Registration listening;
   private boolean closed;
 
-  AttemptSettings(NodeFacilities facilities, AttemptSpec attempt, Path folder)
-      throws IOException {
+  AttemptSettings(NodeFacilities facilities, AttemptSpec attempt, Path folder) throws IOException {
     this.attempt = attempt;
     this.facilities = facilities;
     this.file = folder.resolve(FILE);

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Unpacked;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.SlotRefusedException;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import java.io.IOException;
 
@@ -32,9 +32,8 @@ public final class ImageUnpacker {
     byte[] input =
         ("{\"bytes\":" + size.bytes() + ",\"paths\":" + size.paths() + "}").getBytes(UTF_8);
     // As a check, it needs neither the journal nor a place among the running programs.
-    AttemptSpec attempt =
-        new AttemptSpec(TASK, 1, OPERATION, input, new Silent(), folders, 0, 0, true, false);
-    ProgramAttempt running = slot.run(attempt);
+    ProgramAttempt running =
+        slot.run(AttemptSpec.of(TASK, 1, OPERATION, input).check(OPERATION, folders));
     switch (running.outcome().join()) {
       case TaskOutcome.Succeeded _ -> {}
       case TaskOutcome.Failed(String reason) -> {
@@ -47,14 +46,5 @@ public final class ImageUnpacker {
       }
       case TaskOutcome.Cancelled _ -> throw SlotRefusedException.unloads(slot.name());
     }
-  }
-
-  /** A failure quotes the last line of the log. */
-  private record Silent() implements AttemptSpec.Listener {
-    @Override
-    public void progress(double fraction, String message) {}
-
-    @Override
-    public void log(String line) {}
   }
 }

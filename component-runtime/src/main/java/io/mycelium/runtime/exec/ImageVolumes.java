@@ -35,10 +35,13 @@ record ImageVolumes(ProgramSlot.Parts slot, ImageTree root, OfferMounts offers, 
 
   /** The folder {@code COMPONENT@RESIDENT} beside the state folder, if the attempt has volumes. */
   static Optional<Path> folder(ProgramSlot.Parts slot, AttemptSpec attempt) {
-    return attempt.resident().isEmpty() || slot.program().sandbox().volumes().isEmpty()
+    return attempt.options().resident().isEmpty() || slot.program().sandbox().volumes().isEmpty()
         ? Optional.empty()
         : Optional.of(
-            Path.of(slot.request().storage().data().toAbsolutePath() + "@" + attempt.resident()));
+            Path.of(
+                slot.request().storage().data().toAbsolutePath()
+                    + "@"
+                    + attempt.options().resident()));
   }
 
   /** Creates the missing folders, and returns bubblewrap's words. Refuses a service's replica. */
@@ -47,7 +50,7 @@ record ImageVolumes(ProgramSlot.Parts slot, ImageTree root, OfferMounts offers, 
     if (all.isEmpty()) {
       // A service may have come to this release after it was added.
       Optional<String> refusal = slot.program().sandbox().refusalOfService();
-      if (attempt.standing() && !attempt.isCheck() && refusal.isPresent()) {
+      if (attempt.options().standing() && !attempt.isCheck() && refusal.isPresent()) {
         throw AttemptException.notStarted(refusal.get());
       }
       return List.of();

@@ -1,6 +1,6 @@
 package io.mycelium.runtime.exec;
 
-import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptListener;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ final class LeftoverWatch {
 
   private final Supplier<Leftovers> look;
   private final Duration period;
-  private final AttemptSpec.Listener listener;
+  private final AttemptListener listener;
   private final LongConsumer workEnded;
   private @Nullable Leftovers last;
   private long lastNanos;
@@ -33,10 +33,7 @@ final class LeftoverWatch {
    * the first.
    */
   LeftoverWatch(
-      Supplier<Leftovers> look,
-      Duration grace,
-      AttemptSpec.Listener listener,
-      LongConsumer workEnded) {
+      Supplier<Leftovers> look, Duration grace, AttemptListener listener, LongConsumer workEnded) {
     this.look = look;
     this.period = Collections.max(List.of(grace, MIN_PERIOD));
     this.listener = listener;

@@ -6,6 +6,7 @@ import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.AttemptSpec;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -18,37 +19,13 @@ public record LocalAttempt(TaskId task, long attempt, Path kept, Path fresh) {
   /** The file of the component's settings, in the folder of the secrets. */
   public static final String SETTINGS_FILE = AttemptSettings.FILE;
 
-  private static final AttemptSpec.Listener SILENT =
-      new AttemptSpec.Listener() {
-        @Override
-        public void progress(double fraction, String message) {}
-
-        @Override
-        public void log(String line) {}
-      };
-
   /** The {@code MYCELIUM_} variables, without those of the input and the settings. */
   public Map<String, String> variables(NodeId node, int milliCpus, long memoryBytes) {
-    return AttemptCommand.variables(
-        new AttemptSpec(
-            task,
-            attempt,
-            "",
-            new byte[0],
-            SILENT,
-            new AttemptFolders(fresh),
-            0,
-            0,
-            false,
-            false,
-            "",
-            "",
-            milliCpus,
-            null,
-            ""),
-        node,
-        folders(),
-        memoryBytes);
+    var claim = new AttemptSpec.Claim(milliCpus, 0, "", "");
+    var options = new AttemptSpec.Options(List.of(), false, false, false, "", claim, null, null);
+    AttemptSpec spec =
+        AttemptSpec.of(task, attempt, "", new byte[0], options).in(new AttemptFolders(fresh));
+    return AttemptCommand.variables(spec, node, folders(), memoryBytes);
   }
 
   /** The usual variables of a process, which {@link Program#env} may replace. */

@@ -4,10 +4,14 @@ import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.Lane;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.AttemptUsage;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.UsageMeter;
 import io.mycelium.runtime.context.SlotDirectory;
@@ -49,14 +53,14 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private static final int MAX_QUOTED_LENGTH = 300;
 
   private final ProgramSlot.Parts slot;
-  private final AttemptSpec spec;
+  private final AttemptSpec attempt;
   private final LongSupplier nanos;
   private final Optional<Supervision> supervision;
 
   /** Whether an earlier JVM has started the program; the node has reserved its room already. */
   private final boolean resumes;
 
-  private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+  private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
 
   /** When the program is killed; null unless the attempt was cancelled. */
   private volatile @Nullable Long killAtNanos;
@@ -67,67 +71,75 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile boolean started;
   private volatile int exitStatus = -1;
   private volatile BooleanSupplier stateStaysEmpty = () -> true;
+  private volatile boolean outOfRoom;
+  private @Nullable AttemptUsage usage;
   private boolean hasUsedState;
   private boolean hasSecrets;
   private SecretMask mask = SecretMask.NONE;
 
-  ProgramAttempt(ProgramSlot.Parts slot, AttemptSpec spec) {
+  ProgramAttempt(ProgramSlot.Parts slot, AttemptSpec attempt) {
     this.slot = slot;
-    this.spec = spec;
+    this.attempt = attempt;
     this.nanos = slot.node().nanos();
-    this.supervision = Supervision.of(slot, spec);
-    this.resumes = spec.resumes();
+    this.supervision = Supervision.of(slot, attempt);
+    this.resumes = attempt.resumes();
   }
 
   /** Queues the attempt, which runs as soon as the node has room. */
   void enqueue() {
-    if (spec.isCheck() || resumes) {
+    if (attempt.isCheck() || resumes) {
       // A check that waited behind other programs would end a healthy attempt.
       slot.threads().execute(this);
       return;
     }
+    AttemptSpec.Claim claim = attempt.options().claim();
     slot.queue()
         .add(
             this,
             new ProgramQueue.Need(slot.memoryBytes(), slot.claim()),
-            spec.priority(),
-            new Lane(spec.submitter(), spec.job()),
+            claim.priority(),
+            new Lane(claim.submitter(), claim.job()),
             why -> {
               waited = true;
-              spec.listener().progress(0, why);
+              attempt.listener().progress(0, why);
             });
   }
 
   @Override
   public void run() {
     started = true;
-    TaskOutcome result = new TaskOutcome.Failed("the node could not run the program");
+    TaskOutcome outcome = new TaskOutcome.Failed("the node could not run the program");
     try {
       if (waited) {
-        spec.listener().progress(0, "");
+        attempt.listener().progress(0, "");
       }
       if (killAtNanos == null) {
-        result = execute();
+        outcome = execute();
       }
     } catch (AttemptException e) {
-      result = e.outcome();
+      outcome = e.outcome();
     } catch (IOException | InterruptedException | RuntimeException e) {
-      result = new TaskOutcome.Failed("the node could not run the program: " + e);
+      outcome = new TaskOutcome.Failed("the node could not run the program: " + e);
     } finally {
       limits = null;
       slot.claim().release();
-      if (!spec.isCheck() && !resumes) {
+      if (!attempt.isCheck() && !resumes) {
         slot.queue().release(slot.memoryBytes());
       }
       watchState();
-      // Only a program in a sandbox is ever adopted.
-      if (slot.sandbox() == null && !resumes) {
-        spec.listener().had(HiddenInput.MACHINE);
-      }
-      TaskOutcome end = killAtNanos == null ? result : new TaskOutcome.Cancelled();
+      TaskOutcome end = killAtNanos == null ? outcome : new TaskOutcome.Cancelled();
       supervised().ifPresent(folder -> folder.store(end));
-      outcome.complete(end);
+      result.complete(resultOf(end));
     }
+  }
+
+  private AttemptResult resultOf(TaskOutcome end) {
+    HiddenInput state = hasUsedState ? HiddenInput.STATE : null;
+    // Only a program in a sandbox is ever adopted.
+    HiddenInput hidden = slot.sandbox() == null && !resumes ? HiddenInput.MACHINE : state;
+    boolean lost = supervision.filter(Supervision::isLost).isPresent();
+    return new AttemptResult(
+        end, FailureCode.OPERATION_FAILED, usage, hidden, outOfRoom, lost, List.of(), null);
   }
 
   private Optional<SupervisedFolder> supervised() {
@@ -149,32 +161,31 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     ProgramFolders folders =
         ProgramFolders.create(
-            WorkingFolder.of(slot, spec.folders()),
+            WorkingFolder.of(slot, attempt.folders()),
             slot.request().storage().data(),
-            spec.folders());
+            attempt.folders());
     if (!resumes) {
       stateStaysEmpty = StateWatch.staysEmpty(folders.state());
     }
     try (AttemptSettings _ =
-        new AttemptSettings(slot.request().facilities(), spec, folders.secrets())) {
+        new AttemptSettings(slot.request().facilities(), attempt, folders.secrets())) {
       // Secrets come from the journal, whose outage must not fail a check.
-      if (!resumes && !spec.isCheck()) {
+      if (!resumes && !attempt.isCheck()) {
         writeSecrets(folders.secrets());
       }
       if (hasSecrets) {
-        mask = new MaskFile(spec.folders().root()).read();
+        mask = new MaskFile(attempt.folders().root()).read();
       }
       if (resumes) {
-        return supervise(
-            AttemptProcess.adopt(slot, spec, supervision.orElseThrow()), folders);
+        return supervise(AttemptProcess.adopt(slot, attempt, supervision.orElseThrow()), folders);
       }
       new WorkingFolder(slot, folders).prepare();
-      return spec.listener().isBatched()
+      return attempt.batch() != null
               && !slot.spec().scratch()
               && slot.root().isEmpty()
               && slot.sandbox() != null
-              && spec.port() == 0
-          ? superviseBatch(folders)
+              && attempt.port() == 0
+          ? superviseBatch(attempt.batch(), folders)
           : start(folders);
     } catch (AttemptException e) {
       supervised().ifPresent(SupervisedFolder::dropExitStatus);
@@ -195,27 +206,27 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   private TaskOutcome start(ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    try (StartPace.Place _ = spec.isCheck() ? null : slot.queue().pace().enter()) {
+    try (StartPace.Place _ = attempt.isCheck() ? null : slot.queue().pace().enter()) {
       return killAtNanos == null
-          ? supervise(AttemptProcess.start(slot, spec, folders, supervision), folders)
+          ? supervise(AttemptProcess.start(slot, attempt, folders, supervision), folders)
           : new TaskOutcome.Cancelled();
     }
   }
 
   /** Runs items for as long as their sandbox can be used again; returns the outcome of the last. */
-  private TaskOutcome superviseBatch(ProgramFolders folders)
+  private TaskOutcome superviseBatch(AttemptSpec.Items batch, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    try (SharedSandbox sandbox = new SharedSandbox(slot, spec, folders)) {
-      for (AttemptSpec item = spec; ; ) {
+    try (SharedSandbox sandbox = new SharedSandbox(slot, attempt, folders)) {
+      for (AttemptSpec item = attempt; ; ) {
         TaskOutcome ended = supervise(sandbox.start(item), folders);
-        Optional<AttemptSpec.Next> next =
+        Optional<AttemptSpec.Item> next =
             killAtNanos == null && slot.state().overQuota() == null && sandbox.reset()
-                ? spec.listener().next(ended)
+                ? batch.next(ended)
                 : Optional.empty();
         if (next.isEmpty()) {
           return ended;
         }
-        item = spec.of(next.get());
+        item = attempt.forItem(next.get(), batch);
       }
     }
   }
@@ -233,7 +244,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
           values.add(value.get());
         }
       }
-      new MaskFile(spec.folders().root()).write(values);
+      new MaskFile(attempt.folders().root()).write(values);
     }
   }
 
@@ -255,7 +266,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   private TaskOutcome supervise(AttemptProcess child, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    StdoutFile stdout = new StdoutFile(spec.folders().root());
+    StdoutFile stdout = new StdoutFile(attempt.folders().root());
     AttemptLimits measured =
         new AttemptLimits(
             slot,
@@ -267,9 +278,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
                         stdout.path(),
                         folders.overlay()))
                 .toList(),
-            spec.listener()::outOfRoom);
-    AttemptOutput output =
-        new AttemptOutput(spec, mask, slot.node().programs().maxDiskBytes());
+            () -> outOfRoom = true);
+    AttemptOutput output = new AttemptOutput(attempt, mask, slot.node().programs().maxDiskBytes());
     UsageMeter meter = new UsageMeter(child.held(), nanos);
     boolean drained;
     boolean onlyHelpers;
@@ -285,16 +295,16 @@ final class ProgramAttempt implements RunningTask, Runnable {
           new LeftoverWatch(
               () -> Leftovers.of(child.leftovers(seen), stdout.sizeBytes() + outputBytes(folders)),
               slot.node().programs().stopGrace(),
-              spec.listener(),
+              attempt.listener(),
               meter::endAt);
       onlyHelpers = awaitExit(child, output, measured, leftovers, meter);
       measured.checkQuota();
       mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
       meter.endAt(nanos.getAsLong());
-      child.awaitOthers(spec, () -> killAtNanos != null);
+      child.awaitOthers(attempt, () -> killAtNanos != null);
     } finally {
       Optional<SupervisedFolder> adopted = supervised().filter(_ -> resumes);
-      spec.listener().used(meter.usage(adopted.map(folder -> folder.report().ran())));
+      usage = meter.usage(adopted.map(folder -> folder.report().ran()));
       left = child.end();
       drained = child.process().drain(output, slot.node().processes().kill());
     }
@@ -307,7 +317,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     child.process().requireWholeOutput(output);
     if (onlyHelpers) {
-      spec.listener().log(AttemptProcess.KILLED);
+      attempt.listener().log(AttemptProcess.KILLED);
     }
     // A sandbox that was killed with its helpers does not have the program's status.
     int status = onlyHelpers ? 0 : child.process().status();
@@ -419,8 +429,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
   }
 
   @Override
-  public CompletableFuture<TaskOutcome> outcome() {
-    return outcome;
+  public CompletableFuture<AttemptResult> result() {
+    return result;
   }
 
   @Override
@@ -440,7 +450,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   /** Cancels the attempt, with a grace period of at most this long. */
   void cancelWithin(Duration limit) {
-    if (!outcome.isDone()) {
+    if (!result.isDone()) {
       supervision.ifPresent(Supervision::withdraw);
     }
     long at =
@@ -454,9 +464,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   /** The memory that the attempt holds among the node's programs, if it is of such a task. */
   long reservedBytes(Predicate<TaskId> tasks) {
-    return started && !spec.isCheck() && tasks.test(spec.task())
-        ? slot.memoryBytes()
-        : 0;
+    return started && !attempt.isCheck() && tasks.test(attempt.task()) ? slot.memoryBytes() : 0;
   }
 
   @Override
@@ -466,21 +474,21 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   @Override
   public boolean hasClosedOutputs() {
-    return outcome.isDone()
+    return result.isDone()
         && left.isEmpty()
-        && ClosedOutputs.dependOnState(slot, spec)
+        && ClosedOutputs.dependOnState(slot, attempt)
         && stateStaysEmpty.getAsBoolean();
   }
 
   private void watchState() {
     if (!hasUsedState && !stateStaysEmpty.getAsBoolean()) {
       hasUsedState = true;
-      spec.listener().had(HiddenInput.STATE);
+      attempt.listener().tell(new AttemptUpdate.UsedState());
     }
   }
 
   @Override
   public boolean giveBack() {
-    return slot.queue().remove(this) && outcome.complete(new TaskOutcome.Cancelled());
+    return slot.queue().remove(this) && result.complete(AttemptResult.CANCELLED);
   }
 }

@@ -6,10 +6,10 @@ import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.Program;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.SlotRefusedException;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.context.QuotaWatch;
 import io.mycelium.runtime.context.SlotDirectory;
@@ -225,12 +225,11 @@ final class ProgramSlot implements LoadedSlot {
     ProgramAttempt attempt =
         new ProgramAttempt(
             parts.of(
-                spec,
-                images.stream().map(image -> image.treeFor(request().component())).toList()),
+                spec, images.stream().map(image -> image.treeFor(request().component())).toList()),
             spec);
     images.forEach(image -> image.addUser(attempt));
     attempts.add(attempt);
-    var _ = attempt.outcome().thenRun(() -> attempts.remove(attempt));
+    var _ = attempt.result().thenRun(() -> attempts.remove(attempt));
     attempt.enqueue();
     return attempt;
   }
@@ -248,7 +247,7 @@ final class ProgramSlot implements LoadedSlot {
 
   private synchronized void addUser(ProgramAttempt attempt) {
     users.add(attempt);
-    var _ = attempt.outcome().thenRun(() -> users.remove(attempt));
+    var _ = attempt.result().thenRun(() -> users.remove(attempt));
     if (unloading) {
       attempt.cancelWithin(Duration.ZERO);
     }
@@ -268,7 +267,7 @@ final class ProgramSlot implements LoadedSlot {
       long begun = parts.node().nanos().getAsLong();
       var _ =
           CompletableFuture.allOf(
-                  open.stream().map(ProgramAttempt::outcome).toArray(CompletableFuture<?>[]::new))
+                  open.stream().map(ProgramAttempt::result).toArray(CompletableFuture<?>[]::new))
               .thenRunAsync(() -> unloaded.complete(proof(open, begun)), parts.threads());
     }
     return unloaded;

@@ -50,7 +50,7 @@ final class SupervisedProcess implements ProgramProcess {
   public void begin(AttemptOutput to) throws IOException {
     output = to;
     if (child == null) {
-      spools = to.spools(supervision.node()::loggedLines);
+      spools = to.spools(supervision.node().loggedLines());
       supervision.resume();
     } else {
       sendLine(child);
@@ -111,7 +111,7 @@ final class SupervisedProcess implements ProgramProcess {
     if (started.isPresent()) {
       AttemptOutput to = Objects.requireNonNull(output);
       supervision.declare(started.get(), marks, to.maxStdoutBytes());
-      spools = to.spools(supervision.node()::loggedLines);
+      spools = to.spools(supervision.node().loggedLines());
       sendLine(shell);
     }
   }

@@ -1,7 +1,9 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.runtime.Adoptable;
+import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.Uptime;
 import io.mycelium.runtime.supervisor.AttemptRecord;
@@ -9,7 +11,9 @@ import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.runtime.supervisor.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -24,6 +28,7 @@ final class Supervision {
   private final Adoptable node;
   private volatile @Nullable SupervisedFolder folder;
   private volatile boolean withdrawn;
+  private volatile boolean isLost;
   private boolean hasSecrets;
 
   private Supervision(ProgramSlot.Parts slot, AttemptSpec attempt, Adoptable node) {
@@ -36,15 +41,13 @@ final class Supervision {
    * Empty for an attempt that ends with this JVM. Only a sandbox shows all processes of a program.
    */
   static Optional<Supervision> of(ProgramSlot.Parts slot, AttemptSpec attempt) {
-    return attempt
-        .listener()
-        .adoptable()
+    return Optional.ofNullable(attempt.adoptable())
         .filter(
             node ->
-                node.resumes()
+                attempt.resumes()
                     || (slot.sandbox() != null
                         && Supervisor.IS_AVAILABLE
-                        && new LeaseFiles(node.terms().leases())
+                        && new LeaseFiles(node.leases())
                             .servesSupervisors(ProcessHandle.current().pid())))
         .map(node -> new Supervision(slot, attempt, node));
   }
@@ -81,7 +84,7 @@ final class Supervision {
             marks,
             new AttemptRecord.Resources(
                 slot.memoryBytes(),
-                node.terms().milliCpus(),
+                attempt.options().claim().milliCpus(),
                 attempt.port(),
                 slot.files(),
                 (Long) Files.getAttribute(slot.files(), "unix:ino"),
@@ -91,16 +94,16 @@ final class Supervision {
     SupervisedFolder created = new SupervisedFolder(attempt.folders().root(), record);
     created.create(watcherVariables(maxStdoutBytes));
     use(created);
-    node.declared(record.token());
+    attempt.listener().tell(new AttemptUpdate.Declared(record.token()));
   }
 
   private Map<String, Object> watcherVariables(long maxStdoutBytes) {
-    Adoptable.Terms terms = node.terms();
-    Adoptable.Pause pause = mayHoldLocks() ? terms.lockingPause() : terms.pause();
+    Duration continuation = Objects.requireNonNull(attempt.options().adoption()).continuation();
+    Adoptable.Pause pause = mayHoldLocks() ? node.lockingPause() : node.pause();
     return Map.ofEntries(
-        Map.entry("LEASES", terms.leases().toAbsolutePath()),
+        Map.entry("LEASES", node.leases().toAbsolutePath()),
         Map.entry("BEGUN", Uptime.now()),
-        Map.entry("CONTINUATION", Uptime.ticks(terms.continuation())),
+        Map.entry("CONTINUATION", Uptime.ticks(continuation)),
         Map.entry("PAUSE_LEAST", Uptime.ticks(pause.least())),
         Map.entry("PAUSE_MOST", Uptime.ticks(pause.most())),
         Map.entry("STDOUT_BLOCKS", Math.ceilDiv(maxStdoutBytes, ULIMIT_BLOCK_BYTES)),
@@ -168,12 +171,17 @@ final class Supervision {
     }
   }
 
-  /** Tells the node that the task needs a new attempt, and returns the end of this one. */
+  /** See {@link AttemptResult#lost()}. */
+  boolean isLost() {
+    return isLost;
+  }
+
+  /** Notes that the task needs a new attempt, and returns the end of this one. */
   AttemptException lost(String why) {
     if (!withdrawn) {
+      isLost = true;
       withdraw();
       attempt.listener().log("(the program can't go on: " + why + ")");
-      node.lost();
     }
     return new AttemptException("program-failed", "the program can't go on: " + why);
   }

@@ -2,9 +2,11 @@ package io.mycelium.runtime.health;
 
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import java.time.Duration;
 import java.util.Objects;
@@ -12,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,46 +32,40 @@ public final class CheckedAttempt implements RunningTask {
 
   private final HealthProbe probe;
   private final RunningTask running;
-  private final Consumer<Health> listener;
-  private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+  private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private volatile @Nullable TaskOutcome unhealthy;
-  private @Nullable Health reported;
+  private AttemptUpdate.@Nullable Checked reported;
 
-  private CheckedAttempt(HealthProbe probe, RunningTask running, Consumer<Health> listener) {
+  private CheckedAttempt(HealthProbe probe, RunningTask running) {
     this.probe = probe;
     this.running = running;
-    this.listener = listener;
   }
 
   /**
-   * Starts an attempt in a slot, and returns at once. It gets a port unless it has one.
+   * Starts an attempt in a slot, and returns at once. It gets a port unless it has one. Its
+   * listener is told each change of its health.
    *
-   * @param listener is told each change of the attempt's health
    * @throws RejectedExecutionException if the slot refuses the attempt, or no port is free
    */
   public static RunningTask start(
-      Function<AttemptSpec, RunningTask> slot,
-      AttemptSpec spec,
-      HealthCheck check,
-      Consumer<Health> listener) {
+      Function<AttemptSpec, RunningTask> slot, AttemptSpec spec, HealthCheck check) {
     AttemptSpec attempt =
         spec.on(
             spec.resumes()
-                ? spec.listener().adoptable().orElseThrow().port()
+                ? Objects.requireNonNull(spec.adoptable()).port()
                 : AttemptPorts.take(spec.task(), spec.port()));
     CheckedAttempt checked;
     try {
-      checked =
-          new CheckedAttempt(new HealthProbe(check, attempt, slot), slot.apply(attempt), listener);
+      checked = new CheckedAttempt(new HealthProbe(check, attempt, slot), slot.apply(attempt));
     } catch (RuntimeException e) {
       releasePort(attempt);
       throw e;
     }
     if (!attempt.resumes()) {
-      listener.accept(new Health(0, false, "it has not started"));
+      attempt.listener().tell(new AttemptUpdate.Checked(0, false, "it has not started"));
     }
-    var _ = checked.running.outcome().thenAccept(checked::ended);
+    var _ = checked.running.result().thenAccept(checked::ended);
     Thread.ofVirtual().name("health-check").start(checked::watch);
     return checked;
   }
@@ -81,10 +76,10 @@ public final class CheckedAttempt implements RunningTask {
     }
   }
 
-  private void ended(TaskOutcome how) {
+  private void ended(AttemptResult how) {
     stopping.countDown();
     releasePort(probe.attempt());
-    outcome.complete(Objects.requireNonNullElse(unhealthy, how));
+    result.complete(how.with(Objects.requireNonNullElse(unhealthy, how.outcome())));
   }
 
   private void watch() {
@@ -166,12 +161,12 @@ public final class CheckedAttempt implements RunningTask {
   }
 
   private void report(String problem) {
-    Health health = new Health(probe.attempt().port(), problem.isEmpty(), problem);
+    var health = new AttemptUpdate.Checked(probe.attempt().port(), problem.isEmpty(), problem);
     // A resumed attempt may have been healthy, and its owner would replace it for this report.
     boolean isResuming = probe.attempt().resumes() && !health.healthy() && unhealthy == null;
     if (!isResuming && !health.equals(reported)) {
       reported = health;
-      listener.accept(health);
+      probe.attempt().listener().tell(health);
     }
   }
 
@@ -181,18 +176,15 @@ public final class CheckedAttempt implements RunningTask {
       unhealthy = failed;
       report(problem);
       cancel();
-      var _ = outcome.completeOnTimeout(failed, STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ =
+          result.completeOnTimeout(
+              AttemptResult.of(failed), STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
   @Override
-  public CompletableFuture<TaskOutcome> outcome() {
-    return outcome;
-  }
-
-  @Override
-  public FailureCode failureCode() {
-    return running.failureCode();
+  public CompletableFuture<AttemptResult> result() {
+    return result;
   }
 
   @Override

@@ -3,9 +3,9 @@ package io.mycelium.runtime.health;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.mask.MaskFile;
@@ -34,15 +34,6 @@ record HealthProbe(
   private static final int STATUS_BYTES = "HTTP/1.1 200".length();
   private static final Duration SKIP_LIMIT = Duration.ofMillis(200);
   private static final int MAX_PROBLEM_LENGTH = 200;
-
-  static final AttemptSpec.Listener SILENT =
-      new AttemptSpec.Listener() {
-        @Override
-        public void progress(double fraction, String message) {}
-
-        @Override
-        public void log(String line) {}
-      };
 
   /**
    * Why the check has failed; empty if it has passed.
@@ -126,20 +117,8 @@ record HealthProbe(
     Path folder = Files.createTempDirectory(own.resolveSibling(""), "check-");
     CompletableFuture<?> ended = CompletableFuture.completedFuture(null);
     try {
-      RunningTask running =
-          slot.apply(
-              new AttemptSpec(
-                  attempt.task(),
-                  attempt.attempt(),
-                  operation,
-                  attempt.input(),
-                  SILENT,
-                  new AttemptFolders(folder),
-                  0,
-                  attempt.port(),
-                  true,
-                  attempt.standing()));
-      ended = running.outcome();
+      RunningTask running = slot.apply(attempt.check(operation, new AttemptFolders(folder)));
+      ended = running.result();
       return await(running);
     } finally {
       var _ = ended.thenRun(() -> new SlotDirectory(folder, 0).delete());

@@ -1,10 +1,10 @@
 package io.mycelium.runtime.layer;
 
 import io.mycelium.api.Version;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotRefusedException;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.lease.LeasedSlot;
 import io.mycelium.runtime.lease.SlotHandle;
@@ -102,7 +102,7 @@ public final class LoadedComponent implements LoadedSlot {
       }
     }
     var _ =
-        run.outcome()
+        run.result()
             .whenComplete(
                 (ended, never) -> {
                   running.remove(run);

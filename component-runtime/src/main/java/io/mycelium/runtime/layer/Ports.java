@@ -1,7 +1,7 @@
 package io.mycelium.runtime.layer;
 
+import io.mycelium.runtime.AttemptListener;
 import io.mycelium.runtime.RuntimeLimits;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.services.ServiceEndpoint;
 import io.mycelium.runtime.unload.UnloadProof;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,7 +24,7 @@ record Ports(
     UnloadProof proof,
     ServiceEndpoint services,
     SlotMeasures measures) {
-  ProgressThinner thinner(AttemptSpec.Listener listener) {
+  ProgressThinner thinner(AttemptListener listener) {
     return new ProgressThinner(listener, timer, nanos, limits.progressInterval());
   }
 }

@@ -1,7 +1,7 @@
 package io.mycelium.runtime.layer;
 
+import io.mycelium.runtime.AttemptListener;
 import io.mycelium.runtime.FailureText;
-import io.mycelium.runtime.AttemptSpec;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +14,7 @@ final class ProgressThinner {
 
   private record Report(double fraction, String message) {}
 
-  private final AttemptSpec.Listener listener;
+  private final AttemptListener listener;
   private final ScheduledExecutorService timer;
   private final LongSupplier nanos;
   private final long intervalNanos;
@@ -25,7 +25,7 @@ final class ProgressThinner {
   private long lastNanos;
 
   ProgressThinner(
-      AttemptSpec.Listener listener,
+      AttemptListener listener,
       ScheduledExecutorService timer,
       LongSupplier nanos,
       Duration interval) {

@@ -4,11 +4,12 @@ import io.mycelium.api.Component;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.StatusText;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.TerminalLine;
 import java.nio.file.Path;
@@ -24,20 +25,19 @@ final class TaskRun implements TaskContext, RunningTask {
   static final int MAX_LOG_LINE_LENGTH = 4096;
 
   /** Created in advance: when memory or files are used up, no other outcome may be possible. */
-  private static final TaskOutcome UNTOLD =
-      new TaskOutcome.Failed(
+  private static final AttemptResult UNTOLD =
+      AttemptResult.failed(
           "the task failed, and no memory or file descriptor was left to report the cause");
 
-  private static final TaskOutcome ABANDONED =
-      new TaskOutcome.Failed("the task did not end when its component was unloaded");
+  private static final AttemptResult ABANDONED =
+      failed(FailureCode.UNLOADED, "the task did not end when its component was unloaded");
 
   private final AttemptSpec spec;
   private final ProgressThinner progress;
   private final CountDownLatch cancelled = new CountDownLatch(1);
-  private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+  private final CompletableFuture<AttemptResult> end = new CompletableFuture<>();
   private @Nullable Thread thread;
   private boolean ended;
-  private volatile FailureCode code = FailureCode.OPERATION_FAILED;
 
   TaskRun(AttemptSpec spec, ProgressThinner progress) {
     this.spec = spec;
@@ -56,7 +56,7 @@ final class TaskRun implements TaskContext, RunningTask {
         thread.interrupt();
       }
     }
-    TaskOutcome result = run(component);
+    AttemptResult result = run(component);
     synchronized (this) {
       ended = true;
       thread = null;
@@ -65,36 +65,36 @@ final class TaskRun implements TaskContext, RunningTask {
     try {
       progress.finish();
     } finally {
-      outcome.complete(cancelled() ? new TaskOutcome.Cancelled() : result);
+      end.complete(cancelled() ? AttemptResult.CANCELLED : result);
     }
   }
 
-  private TaskOutcome run(Component component) {
+  private AttemptResult run(Component component) {
     try {
       byte[] result = component.run(this);
       if (result == null) {
-        return invalid("the component has returned null instead of a result");
+        return failed(
+            FailureCode.INVALID_RESULT, "the component has returned null instead of a result");
       }
       if (result.length > MAX_RESULT_BYTES) {
-        return invalid(
+        return failed(
+            FailureCode.INVALID_RESULT,
             "the result has %d bytes, limit %d: keep it in the key-value store or in a file"
                 .formatted(result.length, MAX_RESULT_BYTES));
       }
-      return new TaskOutcome.Succeeded(result.clone());
+      return AttemptResult.succeeded(result.clone());
     } catch (Throwable failure) {
       return failed(failure);
     }
   }
 
-  private TaskOutcome invalid(String reason) {
-    code = FailureCode.INVALID_RESULT;
-    return new TaskOutcome.Failed(reason);
+  private static AttemptResult failed(FailureCode code, String reason) {
+    return AttemptResult.of(new TaskOutcome.Failed(reason), code);
   }
 
-  private TaskOutcome failed(Throwable failure) {
+  private static AttemptResult failed(Throwable failure) {
     try {
-      code = FailureCode.of(failure);
-      return new TaskOutcome.Failed(FailureText.full(failure));
+      return failed(FailureCode.of(failure), FailureText.full(failure));
     } catch (Throwable exhausted) {
       return UNTOLD;
     }
@@ -102,17 +102,12 @@ final class TaskRun implements TaskContext, RunningTask {
 
   /** Fails the attempt, because its thread does not end although the component is unloaded. */
   void abandon() {
-    outcome.complete(ABANDONED);
+    end.complete(ABANDONED);
   }
 
   @Override
-  public FailureCode failureCode() {
-    return ABANDONED.equals(outcome.getNow(UNTOLD)) ? FailureCode.UNLOADED : code;
-  }
-
-  @Override
-  public CompletableFuture<TaskOutcome> outcome() {
-    return outcome;
+  public CompletableFuture<AttemptResult> result() {
+    return end;
   }
 
   @Override
@@ -167,7 +162,7 @@ final class TaskRun implements TaskContext, RunningTask {
 
   /** A folder that was created after the end would never be deleted. */
   private AttemptFolders folders() {
-    if (ended || outcome.isDone()) {
+    if (ended || end.isDone()) {
       throw new IllegalStateException(name() + " has ended, and its folders are deleted");
     }
     return spec.folders();

@@ -74,8 +74,8 @@ final class AdoptionTest extends SupervisedPrograms {
     ProgramFixture.Attempt adopted = adopt(found);
 
     assertThat(adopted.text()).isEmpty();
-    assertThat(adopted.hiddenInputs())
-        .isEqualTo(hadContent ? List.of(HiddenInput.STATE) : List.of());
+    assertThat(adopted.usedState().get()).isEqualTo(hadContent);
+    assertThat(adopted.result().hiddenInput()).isEqualTo(hadContent ? HiddenInput.STATE : null);
   }
 
   @Test
@@ -154,8 +154,9 @@ final class AdoptionTest extends SupervisedPrograms {
     soon(() -> node.living().isEmpty());
     assertThat(found.path().resolve("secrets")).isEmptyDirectory();
 
-    assertThat(adopt(found).text()).contains("can't go on");
-    assertThat(node.lost).isTrue();
+    ProgramFixture.Attempt attempt = adopt(found);
+    assertThat(attempt.text()).contains("can't go on");
+    assertThat(attempt.result().lost()).isTrue();
   }
 
   @Test
@@ -176,7 +177,7 @@ final class AdoptionTest extends SupervisedPrograms {
     new ProcessBuilder("sh", "-c", "kill -s CONT " + program).start().onExit().join();
 
     assertThat(attempt.text()).contains("did not stay paused");
-    assertThat(node.lost).isTrue();
+    assertThat(attempt.result().lost()).isTrue();
   }
 
   @ParameterizedTest
@@ -187,7 +188,7 @@ final class AdoptionTest extends SupervisedPrograms {
     (watcher ? supervisor.watcher() : supervisor.shell()).handle().orElseThrow().destroyForcibly();
 
     assertThat(attempt.text()).contains("supervisor was killed");
-    assertThat(node.lost).isTrue();
+    assertThat(attempt.result().lost()).isTrue();
   }
 
   @Test

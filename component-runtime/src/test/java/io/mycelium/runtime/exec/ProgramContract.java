@@ -47,7 +47,7 @@ abstract class ProgramContract {
     for (String script : List.of(":", "touch a", "cat a", "rm a", ":")) {
       ProgramFixture.Attempt attempt = node.run("cd $MYCELIUM_STATE; " + script);
       assertThat(attempt.text()).isEmpty();
-      found.add(attempt.hiddenInputs().reversed().stream().findFirst());
+      found.add(Optional.ofNullable(attempt.result().hiddenInput()));
     }
 
     Optional<HiddenInput> state = Optional.of(HiddenInput.STATE);
@@ -63,9 +63,7 @@ abstract class ProgramContract {
   void stateFolder_ofAProgramThatFailsOrKeepsRunning_isReported(String end) throws IOException {
     ProgramFixture.Attempt attempt = node.run("touch $MYCELIUM_STATE/a; " + end);
 
-    await()
-        .atMost(ProgramFixture.SOON)
-        .until(() -> attempt.hiddenInputs().contains(HiddenInput.STATE));
+    await().atMost(ProgramFixture.SOON).until(() -> attempt.usedState().get());
     attempt.running().cancel();
     assertThat(attempt.outcome()).isNotInstanceOf(TaskOutcome.Succeeded.class);
   }

@@ -18,14 +18,15 @@ import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
-import io.mycelium.runtime.AttemptUsage;
-import io.mycelium.runtime.HiddenInput;
+import io.mycelium.runtime.AttemptListener;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LeaseFiles;
@@ -51,6 +52,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -82,10 +84,9 @@ final class ProgramFixture implements AutoCloseable {
   volatile LongSupplier nanos = System::nanoTime;
 
   /** Null for attempts that end with this JVM. */
-  private Adoptable.@Nullable Terms terms;
+  private Adoptable.@Nullable Pause pause;
 
-  volatile boolean lost;
-  final List<AttemptUsage> used = new CopyOnWriteArrayList<>();
+  private Duration continuation = Duration.ZERO;
 
   /** The inputs of the further items of a batch. */
   final Queue<String> items = new ConcurrentLinkedQueue<>();
@@ -103,9 +104,13 @@ final class ProgramFixture implements AutoCloseable {
       AttemptFolders folders,
       List<String> log,
       List<String> progress,
-      List<HiddenInput> hiddenInputs) {
+      AtomicBoolean usedState) {
+    AttemptResult result() {
+      return running.result().copy().orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
     TaskOutcome outcome() {
-      return running.outcome().copy().orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
+      return result().outcome();
     }
 
     String text() {
@@ -280,10 +285,9 @@ final class ProgramFixture implements AutoCloseable {
 
   /** Lets further attempts outlive this JVM, which gets a long lease. */
   void supervise(Duration continuation, Duration maxPause) throws IOException {
-    Adoptable.Pause pause = new Adoptable.Pause(maxPause, maxPause);
-    terms =
-        new Adoptable.Terms(
-            Files.createDirectories(root.resolve("fleet/leases")), 0, continuation, pause, pause);
+    this.pause = new Adoptable.Pause(maxPause, maxPause);
+    this.continuation = continuation;
+    Files.createDirectories(root.resolve("fleet/leases"));
     lease(Duration.ofHours(1));
   }
 
@@ -300,97 +304,49 @@ final class ProgramFixture implements AutoCloseable {
     return start(script("echo started anew"), "", new AttemptFolders(folder), logged);
   }
 
-  private record Supervised(
-      Adoptable.Terms terms, boolean resumes, int port, List<String> log, ProgramFixture node)
-      implements Adoptable {
-    @Override
-    public long loggedLines() {
-      return log.size();
-    }
-
-    @Override
-    public void declared(String token) {}
-
-    @Override
-    public void lost() {
-      node.lost = true;
-    }
-  }
-
   private Attempt start(
       LoadedSlot slot, String input, AttemptFolders folders, @Nullable List<String> logged) {
     List<String> log =
         Collections.synchronizedList(new ArrayList<>(logged == null ? List.of() : logged));
-    Optional<Adoptable> adoptable =
-        Optional.ofNullable(terms)
-            .map(given -> new Supervised(given, logged != null, 0, log, this));
     List<String> progress = new CopyOnWriteArrayList<>();
-    List<HiddenInput> hiddenInputs = new CopyOnWriteArrayList<>();
-    AttemptSpec.Listener listener =
-        new AttemptSpec.Listener() {
-          @Override
-          public void had(HiddenInput hiddenInput) {
-            hiddenInputs.add(hiddenInput);
-          }
-
-          @Override
-          public void progress(double fraction, String message) {
-            progress.add(message);
-          }
-
-          @Override
-          public void log(String line) {
-            log.add(line);
-            alsoLog.accept(line);
-          }
-
-          @Override
-          public boolean isBatched() {
-            return !items.isEmpty();
-          }
-
-          @Override
-          public Optional<AttemptSpec.Next> next(TaskOutcome outcome) {
-            return Optional.ofNullable(items.poll())
-                .map(
-                    item ->
-                        new AttemptSpec.Next(
-                            new TaskId(task), item.getBytes(StandardCharsets.UTF_8)));
-          }
-
-          @Override
-          public void used(AttemptUsage usage) {
-            used.add(usage);
-          }
-
-          @Override
-          public Optional<Adoptable> adoptable() {
-            return adoptable;
+    AtomicBoolean usedState = new AtomicBoolean();
+    AttemptListener listener =
+        update -> {
+          switch (update) {
+            case AttemptUpdate.Progress(_, String message) -> progress.add(message);
+            case AttemptUpdate.UsedState() -> usedState.set(true);
+            case AttemptUpdate.Line(String line) -> {
+              log.add(line);
+              alsoLog.accept(line);
+            }
+            case AttemptUpdate.Status _, AttemptUpdate.Checked _, AttemptUpdate.Declared _ -> {}
           }
         };
-    byte[] bytes = input.getBytes(StandardCharsets.UTF_8);
-    return new Attempt(
-        slot.run(
-            new AttemptSpec(
-                new TaskId(task),
-                3,
-                "run",
-                bytes,
-                listener,
-                folders,
-                0,
-                0,
-                isCheck,
-                standing,
-                "",
-                "",
-                milliCpus,
-                null,
-                resident)),
-        folders,
-        log,
-        progress,
-        hiddenInputs);
+    var claim = new AttemptSpec.Claim(milliCpus, 0, "", "");
+    var terms = new AttemptSpec.Adoption(logged != null, continuation, null);
+    AttemptSpec attempt =
+        new AttemptSpec(
+            new TaskId(task),
+            3,
+            "run",
+            input.getBytes(StandardCharsets.UTF_8),
+            new AttemptSpec.Options(
+                List.of(), false, false, standing, resident, claim, null, terms),
+            listener,
+            folders,
+            0,
+            isCheck,
+            null,
+            pause == null
+                ? null
+                : new Adoptable(root.resolve("fleet/leases"), pause, pause, 0, log::size),
+            items.isEmpty() ? null : _ -> nextItem());
+    return new Attempt(slot.run(attempt), folders, log, progress, usedState);
+  }
+
+  private Optional<AttemptSpec.Item> nextItem() {
+    return Optional.ofNullable(items.poll())
+        .map(item -> new AttemptSpec.Item(new TaskId(task), item.getBytes(StandardCharsets.UTF_8)));
   }
 
   NodeId node() {

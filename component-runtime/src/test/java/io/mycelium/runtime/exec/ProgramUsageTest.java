@@ -6,6 +6,7 @@ import io.mycelium.runtime.AttemptUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +30,9 @@ final class ProgramUsageTest {
       if (way == Way.SUPERVISED) {
         node.supervise(Duration.ZERO, ProgramFixture.SOON);
       }
-      assertThat(node.run(script).text()).contains(outcome);
-      assertThat(node.used).hasSize(1);
-      return node.used.getFirst();
+      ProgramFixture.Attempt attempt = node.run(script);
+      assertThat(attempt.text()).contains(outcome);
+      return Objects.requireNonNull(attempt.result().usage());
     }
   }
 

@@ -68,8 +68,9 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
     editRecord(found, "\"hasSecrets\":true", "\"hasSecrets\":false");
     stop();
 
-    assertThat(adopt(found).text()).endsWith("status 3: up");
-    assertThat(node.lost).isFalse();
+    ProgramFixture.Attempt attempt = adopt(found);
+    assertThat(attempt.text()).endsWith("status 3: up");
+    assertThat(attempt.result().lost()).isFalse();
   }
 
   private static void editRecord(SupervisedFolder found, String from, String to)
@@ -89,8 +90,9 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
     assertThat(supervised().usesDeletedJava()).isTrue();
     stop();
 
-    assertThat(adopt(found).text()).contains("Java runtime");
-    assertThat(node.lost).isTrue();
+    ProgramFixture.Attempt attempt = adopt(found);
+    assertThat(attempt.text()).contains("Java runtime");
+    assertThat(attempt.result().lost()).isTrue();
   }
 
   @ParameterizedTest
@@ -113,8 +115,9 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
     }
     stop();
 
-    assertThat(adopt(found).text()).contains(lost ? "Java runtime" : "status 3");
-    assertThat(node.lost).isEqualTo(lost);
+    ProgramFixture.Attempt attempt = adopt(found);
+    assertThat(attempt.text()).contains(lost ? "Java runtime" : "status 3");
+    assertThat(attempt.result().lost()).isEqualTo(lost);
   }
 
   @Test
@@ -133,7 +136,7 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
     assertThat(supervised().kill()).isEmpty();
 
     assertThat(attempt.text()).contains("can't go on");
-    assertThat(node.lost).isTrue();
+    assertThat(attempt.result().lost()).isTrue();
   }
 
   @Test

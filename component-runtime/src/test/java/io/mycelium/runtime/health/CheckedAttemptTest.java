@@ -6,10 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.extension.HealthCheck;
-import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
-import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,12 +33,12 @@ final class CheckedAttemptTest {
   private static final Duration SHORT = Duration.ofMillis(100);
   private static final TaskId TASK = new TaskId("checked");
 
-  private final List<Health> heard = new CopyOnWriteArrayList<>();
+  private final List<AttemptUpdate.Checked> heard = new CopyOnWriteArrayList<>();
   private final AtomicBoolean paused = new AtomicBoolean();
 
   @TempDir private Path temp;
 
-  private record Run(CompletableFuture<TaskOutcome> outcome, AtomicBoolean paused)
+  private record Run(CompletableFuture<AttemptResult> result, AtomicBoolean paused)
       implements RunningTask {
     @Override
     public boolean wasPausedWithin(Duration time) {
@@ -47,7 +47,7 @@ final class CheckedAttemptTest {
 
     @Override
     public void cancel() {
-      outcome.complete(new TaskOutcome.Cancelled());
+      result.complete(AttemptResult.CANCELLED);
     }
   }
 
@@ -60,18 +60,13 @@ final class CheckedAttemptTest {
         call ->
             new Run(
                 call.isCheck()
-                    ? CompletableFuture.completedFuture(checks.get())
+                    ? CompletableFuture.completedFuture(AttemptResult.of(checks.get()))
                     : new CompletableFuture<>(),
                 paused),
-        new AttemptSpec(
-            TASK,
-            1,
-            "serve",
-            new byte[0],
-            HealthProbe.SILENT,
-            new AttemptFolders(temp.resolve("attempt"))),
-        new HealthCheck(kind, target, SHORT, SOON, startTimeout),
-        heard::add);
+        AttemptSpec.of(TASK, 1, "serve", new byte[0])
+            .reportingTo(update -> heard.add((AttemptUpdate.Checked) update))
+            .in(new AttemptFolders(temp.resolve("attempt"))),
+        new HealthCheck(kind, target, SHORT, SOON, startTimeout));
   }
 
   @Test
@@ -104,48 +99,8 @@ final class CheckedAttemptTest {
         .asString()
         .contains("3 health checks in a row", "stuck");
     assertThat(passes).isExhausted();
-    assertThat(heard).extracting(Health::healthy).endsWith(false, true, false);
+    assertThat(heard).extracting(AttemptUpdate.Checked::healthy).endsWith(false, true, false);
     assertThat(temp.toFile().list()).containsExactly("attempt");
-  }
-
-  /** The listener of an adopted attempt. */
-  private static final class Adopted implements AttemptSpec.Listener, Adoptable {
-    @Override
-    public void progress(double fraction, String message) {}
-
-    @Override
-    public void log(String line) {}
-
-    @Override
-    public Optional<Adoptable> adoptable() {
-      return Optional.of(this);
-    }
-
-    @Override
-    public Terms terms() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean resumes() {
-      return true;
-    }
-
-    @Override
-    public int port() {
-      return 0;
-    }
-
-    @Override
-    public long loggedLines() {
-      return 0;
-    }
-
-    @Override
-    public void declared(String token) {}
-
-    @Override
-    public void lost() {}
   }
 
   @Test
@@ -154,11 +109,16 @@ final class CheckedAttemptTest {
     new MaskFile(folders.root()).write(List.of("made-up-token".getBytes(StandardCharsets.UTF_8)));
     TaskOutcome failed = new TaskOutcome.Failed("bad made-up-token");
 
+    var terms = new AttemptSpec.Adoption(true, Duration.ZERO, null);
+    var adopted =
+        new AttemptSpec.Options(
+            List.of(), false, false, true, "", AttemptSpec.Claim.NONE, null, terms);
+
     HealthProbe probe =
         new HealthProbe(
             new HealthCheck(HealthCheck.Kind.OPERATION, List.of("check"), SHORT, SOON, SOON),
-            new AttemptSpec(TASK, 1, "serve", new byte[0], new Adopted(), folders),
-            _ -> new Run(CompletableFuture.completedFuture(failed), paused));
+            AttemptSpec.of(TASK, 1, "serve", new byte[0], adopted).in(folders),
+            _ -> new Run(CompletableFuture.completedFuture(AttemptResult.of(failed)), paused));
 
     assertThat(probe.problem()).isEqualTo("the check failed: bad ***");
   }
@@ -181,7 +141,9 @@ final class CheckedAttemptTest {
       server.stop(0);
     }
 
-    assertThat(heard).extracting(Health::problem).endsWith("GET /up got the status 503", "");
+    assertThat(heard)
+        .extracting(AttemptUpdate.Checked::problem)
+        .endsWith("GET /up got the status 503", "");
     assertThat(attempt.outcome()).isCompletedWithValue(new TaskOutcome.Cancelled());
   }
 

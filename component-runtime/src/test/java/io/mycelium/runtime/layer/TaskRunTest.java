@@ -7,6 +7,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.AttemptListener;
 import io.mycelium.runtime.AttemptSpec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -58,19 +59,11 @@ final class TaskRunTest {
   @ValueSource(booleans = {false, true})
   void cancellation_isSeenOnlyAfterItsInterrupt_soNoneHitsTheCleanUp(boolean waits)
       throws InterruptedException {
-    AttemptSpec.Listener silent =
-        new AttemptSpec.Listener() {
-          @Override
-          public void progress(double fraction, String message) {}
-
-          @Override
-          public void log(String line) {}
-        };
     try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       TaskRun run =
           new TaskRun(
-              new AttemptSpec(new TaskId("task"), 1, "run", new byte[0], silent),
-              new ProgressThinner(silent, timer, () -> 0, Duration.ofSeconds(1)));
+              AttemptSpec.of(new TaskId("task"), 1, "run", new byte[0]),
+              new ProgressThinner(AttemptListener.NONE, timer, () -> 0, Duration.ofSeconds(1)));
       Thread thread = new LateThread(() -> run.execute(observing(waits)));
       thread.start();
       running.await();

@@ -6,13 +6,14 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.Fixture;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -134,22 +135,8 @@ final class WasmFixture implements AutoCloseable {
 
   RunningTask start(LoadedSlot slot, String operation, String input) {
     return slot.run(
-        new AttemptSpec(
-            new TaskId("t"),
-            1,
-            operation,
-            input.getBytes(StandardCharsets.UTF_8),
-            new AttemptSpec.Listener() {
-              @Override
-              public void progress(double fraction, String message) {
-                reports.add(fraction + " " + message);
-              }
-
-              @Override
-              public void log(String line) {
-                reports.add(line);
-              }
-            }));
+        AttemptSpec.of(new TaskId("t"), 1, operation, input.getBytes(StandardCharsets.UTF_8))
+            .reportingTo(Fixture.collecting(reports)));
   }
 
   String run(LoadedSlot slot, String operation, String input) throws Exception {

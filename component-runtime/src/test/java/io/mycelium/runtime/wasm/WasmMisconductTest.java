@@ -210,7 +210,7 @@ class WasmMisconductTest {
   private FailureCode code(TestModule module) throws Exception {
     RunningTask task = fixture.start(fixture.load(module), "go", "in");
     WasmFixture.await(task.outcome());
-    return task.failureCode();
+    return task.result().join().code();
   }
 
   @Test

@@ -1,13 +1,14 @@
 package io.mycelium.node.attempt;
 
-import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.runtime.Adoptable;
+import io.mycelium.runtime.AttemptSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -18,9 +19,12 @@ import java.util.function.UnaryOperator;
  */
 public record Adoptions(KeptAttempts kept, Path leases, Duration maxPause) {
 
-  /** A program that may hold a lock is not paused for longer than the fleet waits for it. */
-  Adoptable.Terms terms(SlotTasks.Adoption adoption) {
-    AdoptionTerms fleet = adoption.terms();
+  /**
+   * The node's side of an attempt. A program that may hold a lock is not paused for longer than the
+   * fleet waits for it.
+   */
+  Adoptable adoptable(AttemptSpec.Adoption adoption, int port, LongSupplier loggedLines) {
+    AdoptionTerms fleet = new AdoptionTerms(adoption.lostAfter(), null);
     Duration longest =
         Collections.max(List.of(maxPause, Objects.requireNonNullElse(fleet.lostAfter(), maxPause)));
     UnaryOperator<Duration> locking =
@@ -29,11 +33,11 @@ public record Adoptions(KeptAttempts kept, Path leases, Duration maxPause) {
                 List.of(
                     longest,
                     Collections.max(List.of(AdoptionTerms.RESTART_WAIT, fleet.waitAfter(ran)))));
-    return new Adoptable.Terms(
+    return new Adoptable(
         leases,
-        adoption.milliCpus(),
-        adoption.continuation(),
         new Adoptable.Pause(longest, longest),
-        new Adoptable.Pause(locking.apply(Duration.ZERO), locking.apply(longest)));
+        new Adoptable.Pause(locking.apply(Duration.ZERO), locking.apply(longest)),
+        port,
+        loggedLines);
   }
 }

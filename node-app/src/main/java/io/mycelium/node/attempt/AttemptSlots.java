@@ -6,7 +6,9 @@ import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
-import io.mycelium.fleet.routes.Call;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.memory.MemoryFigure;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -64,44 +67,36 @@ public record AttemptSlots(
     }
 
     @Override
-    public Running run(Call call, Listener listener) {
+    public RunningTask run(AttemptSpec spec) {
+      LeaseHolder holder = new LeaseHolder(spec.task(), spec.attempt());
       KeptAttempts kept = node.adoptions().kept();
-      KeptAttempts.Resumed found = call.resumes() ? kept.resume(call.holder()).orElse(null) : null;
-      if (call.resumes() && found == null) {
-        listener.lost();
-        listener.failed("the paused program is gone");
-        return () -> {};
+      KeptAttempts.Resumed found = spec.resumes() ? kept.resume(holder).orElse(null) : null;
+      if (spec.resumes() && found == null) {
+        return RunningTask.ended(AttemptResult.lost("the paused program is gone"));
       }
-      AttemptLogs.Log log = found == null ? node.logs().open(call.holder()) : found.log();
-      StoredAttempt attempt = new StoredAttempt(call, listener, node.store(), log, open::remove);
+      AttemptLogs.Log log = found == null ? node.logs().open(holder) : found.log();
+      AttemptSpec.Adoption terms = spec.options().adoption();
+      AdoptableAttempt adoption =
+          terms == null
+              ? null
+              : new AdoptableAttempt(
+                  node.adoptions(), terms, log, found == null ? null : found.folder());
+      StoredAttempt attempt = new StoredAttempt(spec, inputs(), node.store(), log, adoption);
       open.add(attempt);
-      if (call.adoption() != null) {
-        attempt.allow(
-            new AdoptableAttempt(
-                node.adoptions(),
-                call.adoption(),
-                listener,
-                log,
-                found == null ? null : found.folder()));
-      }
-      if (found == null) {
-        var _ = kept.clearFor(call.holder().task(), component).thenRun(() -> start(attempt));
-      } else {
-        start(attempt);
-      }
+      var _ = attempt.result().thenRun(() -> open.remove(attempt));
+      attempt.start(
+          slot.tasks(),
+          found == null
+              ? kept.clearFor(spec.task(), component)
+              : CompletableFuture.completedFuture(null));
       return attempt;
     }
 
-    private void start(StoredAttempt attempt) {
-      try {
-        if (runsSteps) {
-          attempt.startRun(slot.tasks());
-        } else {
-          attempt.start(slot.tasks(), slot.protectsInputs());
-        }
-      } catch (RuntimeException e) {
-        attempt.failed("the node could not start it: " + e);
+    private StoredAttempt.Inputs inputs() {
+      if (runsSteps) {
+        return StoredAttempt.Inputs.NAMED;
       }
+      return slot.protectsInputs() ? StoredAttempt.Inputs.LINKED : StoredAttempt.Inputs.COPIED;
     }
 
     @Override

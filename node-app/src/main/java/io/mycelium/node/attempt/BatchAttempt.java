@@ -3,6 +3,7 @@ package io.mycelium.node.attempt;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.event.TaskOrigin;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.job.JobName;
@@ -11,12 +12,14 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.HiddenInput;
-import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
-import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -26,13 +29,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the items of a batch in a slot, one after the other. Each sees only its own files. While a
@@ -42,14 +46,14 @@ import java.util.concurrent.TimeUnit;
  * <p>The batch succeeds with the outcomes that it has. If it ends early, the job runs the other
  * items in tasks of their own.
  */
-final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
+final class BatchAttempt implements RunningTask {
   /** Begins the name of the folder in which items run. */
   static final String FOLDER = "item-";
 
   private static final Duration CHECK_EVERY = Duration.ofMillis(500);
 
-  private final SlotTasks.Call call;
-  private final SlotTasks.Listener task;
+  private final AttemptSpec spec;
+  private final List<TaskFile> allFiles;
   private final AttemptStore store;
   private final boolean link;
   private final Path root;
@@ -57,9 +61,13 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private final Batch batch;
   private final Batch.ItemFiles inputs;
   private final BatchResults results;
-  private final BlockingQueue<TaskOutcome> ends = new ArrayBlockingQueue<>(1);
+  private final BlockingQueue<AttemptResult> ends = new ArrayBlockingQueue<>(1);
+  private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
 
-  private volatile SlotTasks.Running running = () -> {};
+  /** The current item; a stand-in before the first. */
+  private volatile RunningTask running = RunningTask.ended(AttemptResult.CANCELLED);
+
+  private @Nullable HiddenInput hiddenInput;
   private volatile AttemptFolders folders = AttemptFolders.NONE;
   private volatile String message = "";
   private volatile boolean isCancelled;
@@ -83,56 +91,52 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   private volatile Deadline nextReport = Deadline.after(CHECK_EVERY);
 
-  /** The call has its folder; {@code link} is as in {@link AttemptStore#stage}. */
-  BatchAttempt(
-      SlotTasks.Call call,
-      SlotTasks.Listener task,
-      AttemptStore store,
-      AttemptLogs.Log log,
-      boolean link) {
-    this.call = call;
-    this.task = task;
+  /** The spec has its folders; {@code link} is as in {@link AttemptStore#stage}. */
+  BatchAttempt(AttemptSpec spec, AttemptStore store, AttemptLogs.Log log, boolean link) {
+    this.spec = spec;
+    this.allFiles = ListedFiles.files(spec.options().files());
     this.store = store;
     this.link = link;
-    this.root = Objects.requireNonNull(call.folder());
+    this.root = spec.folders().location().orElseThrow();
     this.job =
         new JobName(
-            TaskOrigin.claimedBy(call.holder().task().value(), TaskOrigin.Batch.class)
-                .orElseThrow()
-                .job());
-    this.batch = Batch.of(call.input());
-    this.inputs = new Batch.ItemFiles(call.files());
+            TaskOrigin.claimedBy(spec.task().value(), TaskOrigin.Batch.class).orElseThrow().job());
+    this.batch = Batch.of(spec.input());
+    this.inputs = new Batch.ItemFiles(allFiles);
     this.results = new BatchResults(log);
   }
 
-  /** Blocks until it has reported the outcome of the batch. */
+  /** Blocks until the batch has its result. */
   void run(SlotTasks slot) {
     try {
-      store.prefetch(call.files());
+      store.prefetch(allFiles);
       while (index < batch.items().size() && mayGoOn()) {
         runInNewFolders(slot);
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
       obstacle = String.valueOf(e.getMessage());
     }
+    result.complete(end().having(hiddenInput));
+  }
+
+  private AttemptResult end() {
     if (isCancelled) {
-      task.cancelled();
-      return;
+      return AttemptResult.CANCELLED;
     }
     if (isUnconfirmed) {
-      task.failed(FailureCode.marked(StoredAttempt.INPUTS_UNAVAILABLE, obstacle));
-      return;
+      return AttemptResult.failed(FailureCode.marked(StoredAttempt.INPUTS_UNAVAILABLE, obstacle));
     }
     if (index < batch.items().size()) {
-      task.log(
-          "(the items from %d on run in tasks of their own: %s)"
-              .formatted(
-                  number(),
-                  obstacle.isEmpty()
-                      ? "their outputs or logs would not fit; give a smaller --batch"
-                      : obstacle));
+      spec.listener()
+          .log(
+              "(the items from %d on run in tasks of their own: %s)"
+                  .formatted(
+                      number(),
+                      obstacle.isEmpty()
+                          ? "their outputs or logs would not fit; give a smaller --batch"
+                          : obstacle));
     }
-    task.succeeded(results.json());
+    return AttemptResult.succeeded(results.json());
   }
 
   /** The output files of all items. */
@@ -148,33 +152,18 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     return batch.items().get(Math.min(index, batch.items().size() - 1)).number();
   }
 
-  private AttemptSpec.Next current() {
-    return new AttemptSpec.Next(job.task(number() - 1), batch.inputOf(batch.items().get(index)));
+  private AttemptSpec.Item current() {
+    return new AttemptSpec.Item(job.task(number() - 1), batch.inputOf(batch.items().get(index)));
   }
 
   private void runInNewFolders(SlotTasks slot) throws IOException, InterruptedException {
     Path folder = root.resolve(FOLDER + number());
     folders = new AttemptFolders(folder);
     stage(inputs.all(number()));
-    AttemptSpec.Next item = current();
+    AttemptSpec item = spec.forItem(current(), this::next).in(folders).reportingTo(this::onUpdate);
     startClock();
-    running =
-        slot.run(
-            new SlotTasks.Call(
-                new LeaseHolder(item.task(), call.holder().attempt()),
-                call.operation(),
-                item.input(),
-                List.of(),
-                folder,
-                call.priority(),
-                false,
-                false,
-                call.lane(),
-                false,
-                call.milliCpus(),
-                null,
-                call.settings()),
-            this);
+    running = slot.run(item);
+    var _ = running.result().thenAccept(ends::add);
     if (isCancelled) {
       running.cancel();
     }
@@ -193,13 +182,13 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     FileTree.delete(folder);
   }
 
-  private void stage(List<TaskFile> files) {
-    store.stage(files, folders, link, (_, text) -> step(text));
+  private void stage(List<TaskFile> wanted) {
+    store.stage(wanted, folders, link, (_, text) -> step(text));
   }
 
-  private void confirm(List<TaskFile> files) {
+  private void confirm(List<TaskFile> staged) {
     if (link) {
-      store.confirm(files, folders, (_, text) -> step(text));
+      store.confirm(staged, folders, (_, text) -> step(text));
     }
   }
 
@@ -219,9 +208,11 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   private TaskOutcome awaitEnd() throws InterruptedException {
     while (true) {
-      TaskOutcome how = ends.poll(CHECK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+      AttemptResult end = ends.poll(CHECK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
       synchronized (this) {
-        if (how != null) {
+        if (end != null) {
+          note(end);
+          TaskOutcome how = end.outcome();
           return isOverdue && how instanceof TaskOutcome.Cancelled
               ? new TaskOutcome.Failed(
                   FailureCode.marked(
@@ -242,12 +233,35 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     }
   }
 
+  /** Notes what the end of an item means for the batch. */
+  private void note(AttemptResult end) {
+    hiddenInput = end.hiddenInput() == null ? hiddenInput : end.hiddenInput();
+    boolean hasFailed = end.outcome() instanceof TaskOutcome.Failed;
+    if (end.outOfRoom() || (hasFailed && store.isFull())) {
+      obstacle = "the node's disk is full";
+    } else if (hasFailed
+        && (end.code() == FailureCode.NOT_STARTED || end.code() == FailureCode.UNLOADED)) {
+      obstacle = "the component is being unloaded";
+    }
+  }
+
+  private void onUpdate(AttemptUpdate update) {
+    switch (update) {
+      case AttemptUpdate.Progress(_, String text) -> message = text;
+      case AttemptUpdate.Line(String text) -> results.log(number(), text);
+      case AttemptUpdate.UsedState _ -> spec.listener().tell(update);
+      // These describe one item, and not the batch.
+      case AttemptUpdate.Status _, AttemptUpdate.Checked _, AttemptUpdate.Declared _ -> {}
+    }
+  }
+
   private void report() {
     if (nextReport.isOver()) {
       nextReport = Deadline.after(CHECK_EVERY);
-      task.progress(
-          (double) index / batch.items().size(),
-          "item " + number() + (message.isEmpty() ? "" : ": " + message));
+      spec.listener()
+          .progress(
+              (double) index / batch.items().size(),
+              "item " + number() + (message.isEmpty() ? "" : ": " + message));
     }
   }
 
@@ -286,13 +300,8 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     }
   }
 
-  @Override
-  public boolean isBatched() {
-    return true;
-  }
-
-  @Override
-  public synchronized Optional<AttemptSpec.Next> next(TaskOutcome how) {
+  /** See {@link AttemptSpec.Items#next}. */
+  private synchronized Optional<AttemptSpec.Item> next(TaskOutcome how) {
     List<TaskFile> own = inputs.own(number());
     if (isOverdue
         || !(how instanceof TaskOutcome.Succeeded)
@@ -361,47 +370,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   @Override
-  public void progress(double fraction, String text) {
-    message = text;
-  }
-
-  @Override
-  public void log(String line) {
-    results.log(number(), line);
-  }
-
-  @Override
-  public void had(HiddenInput hiddenInput) {
-    task.had(hiddenInput);
-  }
-
-  @Override
-  public void outOfRoom() {
-    obstacle = "the node's disk is full";
-  }
-
-  @Override
-  public void failing(FailureCode code) {
-    if (code == FailureCode.NOT_STARTED || code == FailureCode.UNLOADED) {
-      obstacle = "the component is being unloaded";
-    }
-  }
-
-  @Override
-  public void succeeded(byte[] result) {
-    ends.add(new TaskOutcome.Succeeded(result));
-  }
-
-  @Override
-  public void failed(String reason) {
-    if (store.isFull()) {
-      outOfRoom();
-    }
-    ends.add(new TaskOutcome.Failed(reason));
-  }
-
-  @Override
-  public void cancelled() {
-    ends.add(new TaskOutcome.Cancelled());
+  public CompletableFuture<AttemptResult> result() {
+    return result;
   }
 }

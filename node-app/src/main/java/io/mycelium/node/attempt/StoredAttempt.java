@@ -2,18 +2,19 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
-import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
-import io.mycelium.runtime.AttemptUsage;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.FailureCode;
-import io.mycelium.runtime.HiddenInput;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
-import io.mycelium.runtime.health.Health;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,15 +25,16 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt between its runner and its slot, from the fetch of its inputs to its stored files.
+ * One attempt between its runner and its slot. {@link #start} has its steps: it stages the inputs,
+ * runs in the slot, and stores the outputs and the log.
  */
-final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
+final class StoredAttempt implements RunningTask {
   private static final Logger LOG = LoggerFactory.getLogger(StoredAttempt.class);
 
   static final String INPUTS_UNAVAILABLE = "inputs-unavailable";
@@ -44,103 +46,184 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private static final ThreadFactory THREADS =
       Thread.ofVirtual().name("attempt-files").inheritInheritableThreadLocals(false).factory();
 
-  private final SlotTasks.Call call;
-  private final SlotTasks.Listener runner;
+  /** How an attempt gets its input files. */
+  enum Inputs {
+    /** As copies of its own. */
+    COPIED,
+    /** As links to the store's files, which it can't change. */
+    LINKED,
+    /** Not at all: it is a run, which names files by digest. Its steps get and store them. */
+    NAMED
+  }
+
+  private final AttemptSpec spec;
+  private final LeaseHolder holder;
+  private final Inputs inputs;
+  private final List<TaskFile> files;
   private final AttemptStore store;
   private final AttemptLogs.Log log;
-  private final Consumer<StoredAttempt> reported;
+  private final @Nullable AdoptableAttempt adoption;
   private final Path folder;
+  private final AttemptFolders folders;
   private final Runnable releaseClaims;
+  private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
 
-  private volatile SlotTasks.Running running = () -> {};
-  private volatile @Nullable BatchAttempt batch;
-  private volatile boolean isRun;
-  private volatile List<TaskFile> linked = List.of();
-  private volatile @Nullable AdoptableAttempt adoptable;
+  /** The attempt in its slot, or its batch; null until the inputs are staged. */
+  private volatile @Nullable RunningTask running;
+
   private boolean cancelled;
-  private boolean ended;
 
   /** The thread that moves inputs or outputs, which a cancellation interrupts. */
   private @Nullable Thread mover;
 
-  private volatile @Nullable TaskOutcome outcome;
-
+  /** {@code adoption} is null if the attempt's program must end with this JVM. */
   StoredAttempt(
-      SlotTasks.Call call,
-      SlotTasks.Listener runner,
+      AttemptSpec spec,
+      Inputs inputs,
       AttemptStore store,
       AttemptLogs.Log log,
-      Consumer<StoredAttempt> reported) {
-    this.call = call;
-    this.runner = runner;
+      @Nullable AdoptableAttempt adoption) {
+    this.spec = spec;
+    this.holder = new LeaseHolder(spec.task(), spec.attempt());
+    this.inputs = inputs;
+    // A batch stages the files of each item by itself.
+    this.files =
+        inputs == Inputs.NAMED || spec.options().isBatch()
+            ? List.of()
+            : ListedFiles.files(spec.options().files());
     this.store = store;
     this.log = log;
-    this.reported = reported;
-    this.folder = store.folderOf(call.holder());
-    this.releaseClaims = store.holdClaims(call.holder().task());
+    this.adoption = adoption;
+    this.folder = store.folderOf(holder);
+    this.folders = new AttemptFolders(folder);
+    this.releaseClaims = store.holdClaims(spec.task());
   }
 
-  /** Lets its program outlive this JVM; to be called before its start. */
-  void allow(AdoptableAttempt adoption) {
-    adoptable = adoption;
+  /**
+   * Returns at once. Only a step that has files to move takes a thread.
+   *
+   * @param cleared completes when no program of an earlier attempt is in the way
+   */
+  void start(SlotTasks slot, CompletableFuture<Void> cleared) {
+    var _ =
+        cleared
+            .thenCompose(_ -> stage())
+            .thenCompose(
+                end -> end.map(CompletableFuture::completedFuture).orElseGet(() -> run(slot)))
+            .exceptionally(this::notStarted)
+            .thenAccept(this::store);
   }
 
-  @Override
-  public Optional<Adoptable> adoptable() {
-    return Optional.ofNullable(adoptable);
+  /** Completes with the attempt's end if it must not run. */
+  private CompletableFuture<Optional<AttemptResult>> stage() {
+    return files.isEmpty() || spec.resumes() || isCancelled()
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : CompletableFuture.supplyAsync(this::stageNow, step -> THREADS.newThread(step).start());
   }
 
-  /** Starts the attempt of a run, whose steps get and store its files. Returns at once. */
-  void startRun(SlotTasks slot) {
-    isRun = true;
-    run(slot);
-  }
-
-  /** Returns at once; {@code link} is as in {@link AttemptStore#stage}. */
-  void start(SlotTasks slot, boolean link) {
-    linked = link && !call.batch() ? call.files() : List.of();
-    if (isCancelled()) {
-      cancelled();
-    } else if (call.batch()) {
-      BatchAttempt items = new BatchAttempt(call.in(folder), this, store, log, link);
-      batch = items;
-      running = items;
-      THREADS.newThread(() -> items.run(slot)).start();
-    } else if (call.files().isEmpty() || call.resumes()) {
-      run(slot);
-    } else {
-      THREADS.newThread(() -> stageAndRun(slot, link)).start();
-    }
-  }
-
-  private void stageAndRun(SlotTasks slot, boolean link) {
+  private Optional<AttemptResult> stageNow() {
     try {
       interruptibly(
-          () -> store.stage(call.files(), new AttemptFolders(folder), link, runner::progress));
-      if (isCancelled()) {
-        cancelled();
-      } else {
-        run(slot);
-      }
+          () -> store.stage(files, folders, inputs == Inputs.LINKED, spec.listener()::progress));
+      return Optional.empty();
     } catch (RuntimeException e) {
-      if (e instanceof FileStoreException full && full.reason() == Reason.NO_ROOM) {
-        outOfRoom();
-      }
-      end(
+      String reason = FailureCode.marked(INPUTS_UNAVAILABLE, String.valueOf(e.getMessage()));
+      boolean isFull = e instanceof FileStoreException full && full.reason() == Reason.NO_ROOM;
+      return Optional.of(
           isCancelled()
-              ? new TaskOutcome.Cancelled()
-              : new TaskOutcome.Failed(
-                  FailureCode.marked(INPUTS_UNAVAILABLE, String.valueOf(e.getMessage()))));
+              ? AttemptResult.CANCELLED
+              : AttemptResult.failed(reason).outOfRoomIf(isFull));
     }
   }
 
-  private void run(SlotTasks slot) {
-    SlotTasks.Running begun = slot.run(call.in(folder), this);
-    synchronized (this) {
-      running = begun;
-    }
+  private CompletableFuture<AttemptResult> run(SlotTasks slot) {
+    RunningTask begun = begin(slot);
+    running = begun;
     if (isCancelled()) {
       begun.cancel();
+    }
+    return begun.result().thenApply(this::withDisk);
+  }
+
+  private RunningTask begin(SlotTasks slot) {
+    if (inputs != Inputs.NAMED && isCancelled()) {
+      return RunningTask.ended(AttemptResult.CANCELLED);
+    }
+    AttemptSpec staged = spec.in(folders).reportingTo(this::logOrForward);
+    if (inputs != Inputs.NAMED && spec.options().isBatch()) {
+      BatchAttempt batch = new BatchAttempt(staged, store, log, inputs == Inputs.LINKED);
+      THREADS.newThread(() -> batch.run(slot)).start();
+      return batch;
+    }
+    return slot.run(adoption == null ? staged : staged.adoptableBy(adoption.adoptable()));
+  }
+
+  private AttemptResult notStarted(Throwable wrapped) {
+    return withDisk(AttemptResult.failed("the node could not start it: " + wrapped.getCause()));
+  }
+
+  /** A failure does not say reliably that a write has failed, so the disk is checked. */
+  private AttemptResult withDisk(AttemptResult end) {
+    return end.outOfRoomIf(end.outcome() instanceof TaskOutcome.Failed && store.isFull());
+  }
+
+  private void logOrForward(AttemptUpdate update) {
+    if (update instanceof AttemptUpdate.Line(String text)) {
+      log.append(text);
+    } else {
+      spec.listener().tell(update);
+    }
+  }
+
+  private void store(AttemptResult end) {
+    if (!spec.resumes() && log.isEmpty() && !folders.exist()) {
+      var _ = log.close();
+      report(end);
+    } else {
+      THREADS.newThread(() -> storeNow(end)).start();
+    }
+  }
+
+  private void storeNow(AttemptResult end) {
+    TaskOutcome how = end.outcome();
+    List<TaskFile> linked = inputs == Inputs.LINKED ? files : List.of();
+    if (adoption != null) {
+      adoption.endProcesses();
+    }
+    if (!(how instanceof TaskOutcome.Succeeded)) {
+      store.release(linked, folders);
+    }
+    StdoutFile stdout = new StdoutFile(folder);
+    // The log stays open while it may still have to take the standard output.
+    CompletableFuture<Void> logged = CompletableFuture.completedFuture(null);
+    CompletableFuture<Optional<TaskFile>> kept =
+        stdout.sizeBytes() > 0 ? null : keepLogSoon(logged);
+    List<TaskFile> outputs = new ArrayList<>();
+    AttemptResult stored = end;
+    boolean isOutput = false;
+    try {
+      if (how instanceof TaskOutcome.Succeeded) {
+        interruptibly(() -> store.confirm(linked, folders, spec.listener()::progress));
+        collect(outputs, true);
+      } else if (how instanceof TaskOutcome.Failed(String reason) && !spec.options().erasable()) {
+        // No event names the outputs of an attempt that is retried, so an erasure would miss them.
+        boolean isAdded = addToOutputs(stdout, reason);
+        collect(outputs, false);
+        isOutput = isAdded;
+      }
+    } catch (RuntimeException e) {
+      boolean isFull = e instanceof AttemptStore.NoRoomHere && how instanceof TaskOutcome.Succeeded;
+      stored = end.with(withoutOutputs(how, e)).outOfRoomIf(isFull);
+    }
+    if (kept == null && !(stored.outcome() instanceof TaskOutcome.Succeeded)) {
+      logged = logSoon(stdout, isOutput);
+    }
+    Optional<TaskFile> keptLog = (kept == null ? keepLogSoon(logged) : kept).join();
+    boolean waitsForTask = adoption != null && adoption.keep(folder, logged);
+    report(stored.stored(ListedFiles.entries(outputs), keptLog.map(TaskFile::entry).orElse(null)));
+    if (!waitsForTask) {
+      logged.join();
+      AttemptStore.delete(folder);
     }
   }
 
@@ -166,139 +249,33 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   @Override
+  public CompletableFuture<AttemptResult> result() {
+    return result;
+  }
+
+  @Override
   public void cancel() {
-    SlotTasks.Running begun;
     synchronized (this) {
       cancelled = true;
-      begun = running;
       if (mover != null) {
         mover.interrupt();
       }
     }
-    begun.cancel();
+    running().ifPresent(RunningTask::cancel);
   }
 
   @Override
   public long awaitedBytes() {
-    return running.awaitedBytes();
+    return running().map(RunningTask::awaitedBytes).orElse(0L);
   }
 
   @Override
   public boolean giveBack() {
-    return running.giveBack();
+    return running().map(RunningTask::giveBack).orElse(false);
   }
 
-  @Override
-  public void used(AttemptUsage usage) {
-    runner.used(usage);
-  }
-
-  @Override
-  public void had(HiddenInput hiddenInput) {
-    runner.had(hiddenInput);
-  }
-
-  @Override
-  public void outOfRoom() {
-    runner.outOfRoom();
-  }
-
-  @Override
-  public void progress(double fraction, String message) {
-    runner.progress(fraction, message);
-  }
-
-  @Override
-  public void status(String json) {
-    runner.status(json);
-  }
-
-  @Override
-  public void health(Health health) {
-    runner.health(health);
-  }
-
-  @Override
-  public void log(String line) {
-    log.append(line);
-  }
-
-  @Override
-  public void succeeded(byte[] result) {
-    end(new TaskOutcome.Succeeded(result));
-  }
-
-  @Override
-  public void failing(FailureCode code) {
-    runner.failing(code);
-  }
-
-  @Override
-  public void failed(String reason) {
-    // A failure does not say reliably that a write has failed, so the disk is checked.
-    if (store.isFull()) {
-      outOfRoom();
-    }
-    end(new TaskOutcome.Failed(reason));
-  }
-
-  @Override
-  public void cancelled() {
-    end(new TaskOutcome.Cancelled());
-  }
-
-  private void end(TaskOutcome how) {
-    outcome = how;
-    if (!call.resumes() && log.isEmpty() && !new AttemptFolders(folder).exist()) {
-      var _ = log.close();
-      report(how, List.of(), null);
-    } else {
-      THREADS.newThread(() -> storeAndReport(how)).start();
-    }
-  }
-
-  private void storeAndReport(TaskOutcome how) {
-    AdoptableAttempt adoption = adoptable;
-    if (adoption != null) {
-      adoption.endProcesses();
-    }
-    if (!(how instanceof TaskOutcome.Succeeded)) {
-      store.release(linked, new AttemptFolders(folder));
-    }
-    StdoutFile stdout = new StdoutFile(folder);
-    // The log stays open while it may still have to take the standard output.
-    CompletableFuture<Void> logged = CompletableFuture.completedFuture(null);
-    CompletableFuture<Optional<TaskFile>> kept =
-        stdout.sizeBytes() > 0 ? null : keepLogSoon(logged);
-    List<TaskFile> outputs = new ArrayList<>();
-    TaskOutcome result = how;
-    boolean isOutput = false;
-    try {
-      if (how instanceof TaskOutcome.Succeeded) {
-        interruptibly(() -> store.confirm(linked, new AttemptFolders(folder), runner::progress));
-        collect(outputs, true);
-      } else if (how instanceof TaskOutcome.Failed(String reason) && !call.erasable()) {
-        // No event names the outputs of an attempt that is retried, so an erasure would miss them.
-        boolean isAdded = addToOutputs(stdout, reason);
-        collect(outputs, false);
-        isOutput = isAdded;
-      }
-    } catch (RuntimeException e) {
-      if (e instanceof AttemptStore.NoRoomHere && how instanceof TaskOutcome.Succeeded) {
-        outOfRoom();
-      }
-      result = withoutOutputs(how, e);
-    }
-    if (kept == null && !(result instanceof TaskOutcome.Succeeded)) {
-      logged = logSoon(stdout, isOutput);
-    }
-    TaskFile keptLog = (kept == null ? keepLogSoon(logged) : kept).join().orElse(null);
-    boolean waitsForTask = adoption != null && adoption.keep(folder, logged);
-    report(result, outputs, keptLog);
-    if (!waitsForTask) {
-      logged.join();
-      AttemptStore.delete(folder);
-    }
+  private Optional<RunningTask> running() {
+    return Optional.ofNullable(running);
   }
 
   private CompletableFuture<Void> logSoon(StdoutFile stdout, boolean isOutput) {
@@ -307,22 +284,17 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   private void collect(List<TaskFile> outputs, boolean wait) {
-    if (isRun) {
-      outputs.addAll(AttemptStore.namedIn(new AttemptFolders(folder)));
+    if (inputs == Inputs.NAMED) {
+      outputs.addAll(AttemptStore.namedIn(folders));
       return;
     }
-    BatchAttempt items = batch;
     SortedMap<String, Path> found =
-        items == null ? AttemptStore.outputsIn(new AttemptFolders(folder)) : items.outputs();
+        running instanceof BatchAttempt batch ? batch.outputs() : AttemptStore.outputsIn(folders);
+    BooleanSupplier mayMove = () -> running().map(RunningTask::hasClosedOutputs).orElse(false);
     interruptibly(
         () ->
             outputs.addAll(
-                store.collect(
-                    call.holder().task(),
-                    found,
-                    wait,
-                    running::hasClosedOutputs,
-                    runner::progress)));
+                store.collect(spec.task(), found, wait, mayMove, spec.listener()::progress)));
   }
 
   /** Whether a failed program has printed something, and has not filled the disk with that. */
@@ -373,36 +345,26 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   private Optional<TaskFile> keepLog() {
     try {
-      return log.close().map(file -> store.keepLog(call.holder().task().value(), file));
+      return log.close().map(file -> store.keepLog(spec.task().value(), file));
     } catch (RuntimeException e) {
-      LOG.debug("the log of {} is stored later", call.holder(), e);
+      LOG.debug("the log of {} is stored later", holder, e);
       return Optional.empty();
     }
   }
 
   /** The slot has died, and its runner stops next: a failure can't wait for its files. */
   void reportFailureNow() {
-    if (outcome instanceof TaskOutcome.Failed failed) {
-      report(failed, List.of(), null);
-    }
+    running()
+        .map(begun -> begun.result().getNow(null))
+        .filter(end -> end.outcome() instanceof TaskOutcome.Failed)
+        .ifPresent(end -> report(withDisk(end)));
   }
 
   /** Holds the lock to its end, so that no caller returns before the runner was told. */
-  private synchronized void report(
-      TaskOutcome how, List<TaskFile> outputs, @Nullable TaskFile keptLog) {
-    if (ended) {
-      return;
+  private synchronized void report(AttemptResult end) {
+    if (!result.isDone()) {
+      releaseClaims.run();
+      result.complete(end);
     }
-    ended = true;
-    releaseClaims.run();
-    if (!outputs.isEmpty() || keptLog != null) {
-      runner.stored(new AttemptFiles(outputs, keptLog));
-    }
-    switch (how) {
-      case TaskOutcome.Succeeded(byte[] result) -> runner.succeeded(result);
-      case TaskOutcome.Failed(String reason) -> runner.failed(reason);
-      case TaskOutcome.Cancelled() -> runner.cancelled();
-    }
-    reported.accept(this);
   }
 }

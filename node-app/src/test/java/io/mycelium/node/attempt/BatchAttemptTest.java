@@ -6,12 +6,15 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.Lane;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.log.LogFolder;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.HiddenInput;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,34 +40,26 @@ class BatchAttemptTest {
             root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0), () -> {});
     var holder = new LeaseHolder(new TaskId("job.j.1-2"), 1);
     var items = List.of(new Batch.Member(1, null), new Batch.Member(2, null));
-    var call =
-        new SlotTasks.Call(
+    AttemptSpec spec =
+        Heard.spec(
             holder,
-            "op",
             Batch.json(new Batch("", 60_000, new byte[0], items)),
             List.of(TaskFile.of("in", files.add(Files.write(root.resolve("upload"), new byte[1])))),
-            null,
-            0,
-            false,
-            false,
-            Lane.NONE,
-            true,
-            0,
-            null,
-            null);
+            false);
     SlotTasks slot =
-        (_, listener) -> {
-          listener.had(HiddenInput.STATE);
-          listener.succeeded(new byte[0]);
-          return () -> {};
+        item -> {
+          item.listener().tell(new AttemptUpdate.UsedState());
+          boolean isFirst = item.task().value().endsWith(".1");
+          return RunningTask.ended(
+              AttemptResult.succeeded(new byte[0]).having(isFirst ? HiddenInput.STATE : null));
         };
-    Heard heard = new Heard();
 
-    new StoredAttempt(call, heard, store, logs.open(holder), _ -> {}).start(slot, true);
+    Heard heard = new Heard(spec, StoredAttempt.Inputs.LINKED, store, logs.open(holder), slot);
 
     Awaitility.await()
         .atMost(Duration.ofSeconds(20))
         .until(() -> heard.end.isDone() && Files.notExists(store.folderOf(holder)));
-    assertThat(heard.hiddenInputs).containsOnly(HiddenInput.STATE);
+    assertThat(heard.updates).contains(new AttemptUpdate.UsedState());
+    assertThat(heard.result().hiddenInput()).isEqualTo(HiddenInput.STATE);
   }
 }

@@ -13,7 +13,9 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.log.LogFolder;
-import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
@@ -85,30 +87,14 @@ class DamagedInputTest {
     }
   }
 
-  private static Path inputOf(SlotTasks.Call call) {
-    return new AttemptFolders(Objects.requireNonNull(call.folder())).inputs().resolve("in");
+  private static Path inputOf(AttemptSpec attempt) {
+    return attempt.folders().inputs().resolve("in");
   }
 
   private Heard start(String task, byte[] input, TaskFile file, SlotTasks slot) {
-    Heard heard = new Heard();
     LeaseHolder holder = new LeaseHolder(new TaskId(task), attempts.incrementAndGet());
-    var plain = new SlotTasks.Call(holder, "op", input, List.of(file), null, 0, false, false);
-    var call =
-        new SlotTasks.Call(
-            holder,
-            "op",
-            input,
-            plain.files(),
-            null,
-            0,
-            false,
-            false,
-            plain.lane(),
-            input.length > 0,
-            0,
-            null,
-            null);
-    new StoredAttempt(call, heard, store, logs.open(holder), _ -> {}).start(slot, true);
+    AttemptSpec spec = Heard.spec(holder, input, List.of(file), false);
+    Heard heard = new Heard(spec, StoredAttempt.Inputs.LINKED, store, logs.open(holder), slot);
     var _ = heard.end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     Awaitility.await()
         .pollInterval(Duration.ofMillis(2))
@@ -120,10 +106,9 @@ class DamagedInputTest {
   /** Runs a program that gets its input's path and succeeds; returns the attempt's end. */
   private String run(TaskFile file, Consumer<Path> program) {
     SlotTasks slot =
-        (call, listener) -> {
-          program.accept(inputOf(call));
-          listener.succeeded(new byte[0]);
-          return () -> {};
+        attempt -> {
+          program.accept(inputOf(attempt));
+          return RunningTask.ended(AttemptResult.succeeded(new byte[0]));
         };
     return start("t", new byte[0], file, slot).end.join();
   }
@@ -133,21 +118,20 @@ class DamagedInputTest {
     List<Batch.Member> items =
         List.of(new Batch.Member(1, null), new Batch.Member(2, null), new Batch.Member(3, null));
     SlotTasks slot =
-        (call, listener) -> {
+        attempt -> {
           TaskOutcome success = new TaskOutcome.Succeeded(new byte[0]);
           int item = 0;
           do {
             try {
-              Files.writeString(new StdoutFile(AttemptFolders.in(call.folder()).root()).path(), "");
+              Files.writeString(new StdoutFile(attempt.folders().root()).path(), "");
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
             if (++item == 2) {
-              damage(inputOf(call));
+              damage(inputOf(attempt));
             }
-          } while (listener.next(success).isPresent());
-          listener.succeeded(new byte[0]);
-          return () -> {};
+          } while (Objects.requireNonNull(attempt.batch()).next(success).isPresent());
+          return RunningTask.ended(AttemptResult.succeeded(new byte[0]));
         };
     return start("job.j.1-3", Batch.json(new Batch("", 60_000, new byte[0], items)), file, slot);
   }
@@ -249,11 +233,7 @@ class DamagedInputTest {
     // Without its checksums, a check hashes the copy and writes them again.
     Path checksums = copy.resolveSibling(copy.getFileName() + ".sums");
     Files.delete(checksums);
-    SlotTasks failing =
-        (_, listener) -> {
-          listener.failed("exit 1");
-          return () -> {};
-        };
+    SlotTasks failing = _ -> RunningTask.ended(AttemptResult.failed("exit 1"));
 
     for (int i = 0; i < 10; i++) {
       assertThat(run(file, _ -> {})).isEqualTo("succeeded");
@@ -275,6 +255,8 @@ class DamagedInputTest {
   void batch_leavesAnItemWithADamagedInput_toATaskOfItsOwn() throws IOException {
     Heard heard = runBatch(stored("#2/in", SMALL));
 
-    assertThat(Batch.outcomes(heard.result)).extracting(Batch.Outcome::number).containsExactly(1);
+    assertThat(Batch.outcomes(((TaskOutcome.Succeeded) heard.result().outcome()).result()))
+        .extracting(Batch.Outcome::number)
+        .containsExactly(1);
   }
 }

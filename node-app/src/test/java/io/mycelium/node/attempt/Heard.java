@@ -1,56 +1,71 @@
 package io.mycelium.node.attempt;
 
+import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.runtime.HiddenInput;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.ListedFiles;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.TaskOutcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-final class Heard implements SlotTasks.Listener {
-  final CompletableFuture<String> end = new CompletableFuture<>();
-  final List<AttemptFiles> stored = new CopyOnWriteArrayList<>();
-  final List<HiddenInput> hiddenInputs = new CopyOnWriteArrayList<>();
-  volatile String message = "";
-  volatile boolean outOfRoom;
-  volatile byte[] result = new byte[0];
+/** An attempt that was started, as its runner hears it. */
+final class Heard {
+  final List<AttemptUpdate> updates = new CopyOnWriteArrayList<>();
+  final StoredAttempt attempt;
+  final CompletableFuture<String> end;
 
-  @Override
-  public void had(HiddenInput hiddenInput) {
-    hiddenInputs.add(hiddenInput);
+  Heard(
+      AttemptSpec spec,
+      StoredAttempt.Inputs inputs,
+      AttemptStore store,
+      AttemptLogs.Log log,
+      SlotTasks slot) {
+    attempt = new StoredAttempt(spec.reportingTo(updates::add), inputs, store, log, null);
+    end = attempt.outcome().thenApply(Heard::text);
+    attempt.start(slot, CompletableFuture.completedFuture(null));
   }
 
-  @Override
-  public void outOfRoom() {
-    outOfRoom = true;
+  static AttemptSpec spec(
+      LeaseHolder holder, byte[] batch, List<TaskFile> files, boolean erasable) {
+    var options =
+        new AttemptSpec.Options(
+            ListedFiles.entries(files),
+            batch.length > 0,
+            erasable,
+            false,
+            "",
+            AttemptSpec.Claim.NONE,
+            null,
+            null);
+    return AttemptSpec.of(holder.task(), holder.attempt(), "op", batch, options);
   }
 
-  @Override
-  public void progress(double fraction, String text) {
-    message = text;
+  private static String text(TaskOutcome outcome) {
+    return switch (outcome) {
+      case TaskOutcome.Succeeded _ -> "succeeded";
+      case TaskOutcome.Failed(String reason) -> reason;
+      case TaskOutcome.Cancelled _ -> "cancelled";
+    };
   }
 
-  @Override
-  public void log(String line) {}
-
-  @Override
-  public void stored(AttemptFiles left) {
-    stored.add(left);
+  AttemptResult result() {
+    return attempt.result().join();
   }
 
-  @Override
-  public void succeeded(byte[] result) {
-    this.result = result;
-    end.complete("succeeded");
+  List<TaskFile> outputs() {
+    return ListedFiles.files(result().outputs());
   }
 
-  @Override
-  public void failed(String reason) {
-    end.complete(reason);
-  }
-
-  @Override
-  public void cancelled() {
-    end.complete("cancelled");
+  boolean waits() {
+    return updates.stream()
+        .anyMatch(
+            update ->
+                update instanceof AttemptUpdate.Progress(_, String text)
+                    && text.contains("waits, because"));
   }
 }

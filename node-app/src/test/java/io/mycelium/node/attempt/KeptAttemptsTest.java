@@ -2,8 +2,7 @@ package io.mycelium.node.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.AdoptionTerms;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -12,6 +11,7 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.runtime.Adoptable;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.confinement.Uptime;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.supervisor.AttemptRecord;
@@ -183,12 +183,12 @@ final class KeptAttemptsTest {
   })
   void minutesOfAPause_followTheFleetsWait_ifTheProgramMayHoldALock(
       long maxPause, @Nullable Long lostAfter, long pause, long lockingLeast, long lockingMost) {
-    AdoptionTerms fleet =
-        new AdoptionTerms(lostAfter == null ? null : Duration.ofMinutes(lostAfter), null);
+    var fleet =
+        new AttemptSpec.Adoption(
+            false, Duration.ZERO, lostAfter == null ? null : Duration.ofMinutes(lostAfter));
 
-    Adoptable.Terms terms =
-        new Adoptions(startNode(), root, Duration.ofMinutes(maxPause))
-            .terms(new SlotTasks.Adoption(fleet, 0, Duration.ZERO));
+    Adoptable terms =
+        new Adoptions(startNode(), root, Duration.ofMinutes(maxPause)).adoptable(fleet, 0, () -> 0);
 
     assertThat(terms.pause()).isEqualTo(minutes(pause, pause));
     assertThat(terms.lockingPause()).isEqualTo(minutes(lockingLeast, lockingMost));

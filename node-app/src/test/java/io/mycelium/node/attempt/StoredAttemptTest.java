@@ -18,6 +18,10 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptListener;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.mask.MaskFile;
@@ -33,8 +37,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,7 +54,9 @@ class StoredAttemptTest {
   private final Path root;
   private final Path folder;
   private final OneDisk files;
-  private final Heard runner = new Heard();
+  private final CompletableFuture<AttemptResult> ran = new CompletableFuture<>();
+  private volatile AttemptListener program = AttemptListener.NONE;
+  private @Nullable Heard runner;
   private volatile long freeBytes = 1L << 40;
   private volatile Duration ahead = Duration.ZERO;
   private LogFolder logs;
@@ -69,16 +77,18 @@ class StoredAttemptTest {
 
   private boolean erasable;
 
-  private StoredAttempt start(List<TaskFile> inputs, Runnable gate) {
-    StoredAttempt attempt =
-        new StoredAttempt(
-            new SlotTasks.Call(ATTEMPT, "op", new byte[0], inputs, null, 0, erasable, false),
-            runner,
-            store(gate),
-            logs.open(ATTEMPT),
-            _ -> {});
-    attempt.start((_, _) -> () -> {}, false);
-    return attempt;
+  private void start(List<TaskFile> inputs, Runnable gate) {
+    SlotTasks slot =
+        spec -> {
+          program = spec.listener();
+          return RunningTask.of(ran, () -> {});
+        };
+    AttemptSpec spec = Heard.spec(ATTEMPT, new byte[0], inputs, erasable);
+    runner = new Heard(spec, StoredAttempt.Inputs.COPIED, store(gate), logs.open(ATTEMPT), slot);
+  }
+
+  private Heard runner() {
+    return Objects.requireNonNull(runner);
   }
 
   private AttemptStore store(Runnable gate) {
@@ -141,24 +151,22 @@ class StoredAttemptTest {
     Files.writeString(new StdoutFile(new AttemptFolders(folder).root()).path(), text);
   }
 
-  private StoredAttempt startAndPrint(String text) throws IOException {
-    StoredAttempt attempt = start(List.of(), () -> {});
+  private void startAndPrint(String text) throws IOException {
+    start(List.of(), () -> {});
     print(text);
-    return attempt;
   }
 
-  private StoredAttempt startWithOutput(Runnable gate) throws IOException {
-    StoredAttempt attempt = start(List.of(), gate);
+  private void startWithOutput(Runnable gate) throws IOException {
+    start(List.of(), gate);
     Files.writeString(new AttemptFolders(folder).outputs().resolve("out"), "text");
-    return attempt;
   }
 
   private void awaitWait() {
-    Awaitility.await().atMost(PATIENCE).until(() -> runner.message.contains("waits, because"));
+    Awaitility.await().atMost(PATIENCE).until(runner()::waits);
   }
 
   private String end() {
-    String end = runner.end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    String end = runner().end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     Awaitility.await().atMost(PATIENCE).until(() -> Files.notExists(folder));
     return end;
   }
@@ -166,25 +174,25 @@ class StoredAttemptTest {
   @Test
   void outputs_thatWaitForTheirSecondCopy_stayClaimedOnABusyNode() throws IOException {
     files.alone = true;
-    StoredAttempt attempt = start(List.of(), () -> {});
+    start(List.of(), () -> {});
     Files.writeString(
         Files.createDirectories(new AttemptFolders(folder).outputs()).resolve("a"), "a");
-    attempt.succeeded(new byte[0]);
+    ran.complete(AttemptResult.succeeded(new byte[0]));
     Awaitility.await().atMost(PATIENCE).until(() -> files.claimOwners().contains("t"));
 
     ahead = Duration.ofHours(1);
     files.claims().addOutputs("other", Collections.nCopies(300_000, FileFolder.EMPTY));
 
     assertThat(files.claimOwners()).contains("t");
-    attempt.cancel();
+    runner().attempt.cancel();
     Awaitility.await().atMost(PATIENCE).until(() -> Files.notExists(folder));
   }
 
   @Test
   void log_isClaimedForItsTask() {
-    StoredAttempt attempt = start(List.of(), () -> {});
-    attempt.log("a line");
-    attempt.succeeded(new byte[0]);
+    start(List.of(), () -> {});
+    program.log("a line");
+    ran.complete(AttemptResult.succeeded(new byte[0]));
     assertThat(end()).isEqualTo("succeeded");
 
     assertThat(files.claimOwners()).containsExactly("t");
@@ -192,7 +200,8 @@ class StoredAttemptTest {
 
   @Test
   void outputs_stayClaimedForTheirTask_afterTheReport() throws IOException {
-    startWithOutput(() -> {}).succeeded(new byte[0]);
+    startWithOutput(() -> {});
+    ran.complete(AttemptResult.succeeded(new byte[0]));
     assertThat(end()).isEqualTo("succeeded");
 
     assertThat(files.claimOwners()).containsExactly("t");
@@ -200,10 +209,12 @@ class StoredAttemptTest {
 
   @Test
   void attempt_withoutFilesAndLines_endsAtOnceAndWritesNothing() {
-    start(List.of(), () -> {}).succeeded(new byte[0]);
+    start(List.of(), () -> {});
+    ran.complete(AttemptResult.succeeded(new byte[0]));
 
-    assertThat(runner.end).isCompletedWithValue("succeeded");
-    assertThat(runner.stored).isEmpty();
+    assertThat(runner().end).isCompletedWithValue("succeeded");
+    assertThat(runner().outputs()).isEmpty();
+    assertThat(runner().result().log()).isNull();
     assertThat(root.toFile().list()).containsExactly("files");
   }
 
@@ -213,29 +224,37 @@ class StoredAttemptTest {
     freeBytes = step.equals("none") ? freeBytes : step.equals("operation") ? 0 : 1;
     switch (step) {
       case "input" -> start(List.of(new TaskFile("in", 2, Digest.of(new byte[2]))), () -> {});
-      case "output" -> startWithOutput(() -> {}).succeeded(new byte[0]);
-      default -> start(List.of(), () -> {}).failed("no");
+      case "output" -> {
+        startWithOutput(() -> {});
+        ran.complete(AttemptResult.succeeded(new byte[0]));
+      }
+      default -> {
+        start(List.of(), () -> {});
+        ran.complete(AttemptResult.failed("no"));
+      }
     }
 
     assertThat(end()).isNotEqualTo("succeeded");
-    assertThat(runner.outOfRoom).isEqualTo(!step.equals("none"));
+    assertThat(runner().result().outOfRoom()).isEqualTo(!step.equals("none"));
   }
 
   @Test
   void failure_ofAnErasableTask_storesNoOutputs() throws IOException {
     erasable = true;
-    startWithOutput(() -> {}).failed("no");
+    startWithOutput(() -> {});
+    ran.complete(AttemptResult.failed("no"));
 
     assertThat(end()).contains("no");
-    assertThat(runner.stored).isEmpty();
+    assertThat(runner().outputs()).isEmpty();
+    assertThat(runner().result().log()).isNull();
   }
 
   @Test
   void stdout_ofACancelledAttempt_followsItsLog() throws IOException {
-    StoredAttempt attempt = startAndPrint("10%\r\033[1mdone\033[0m\r\nhalf");
-    attempt.log("error");
+    startAndPrint("10%\r\033[1mdone\033[0m\r\nhalf");
+    program.log("error");
 
-    attempt.cancelled();
+    ran.complete(AttemptResult.CANCELLED);
 
     assertThat(end()).isEqualTo("cancelled");
     assertThat(logged(-1)).containsExactly("error", "(stdout) done", "(stdout) half");
@@ -244,10 +263,11 @@ class StoredAttemptTest {
 
   @Test
   void stdout_ofAFailure_thatIsNotText_isAnOutputFile() throws IOException {
-    startAndPrint("a\0b").failed("[memory-limit] no");
+    startAndPrint("a\0b");
+    ran.complete(AttemptResult.failed("[memory-limit] no"));
 
     assertThat(end()).contains("no");
-    assertThat(runner.stored.getFirst().outputs())
+    assertThat(runner().outputs())
         .containsExactly(new TaskFile("stdout", 3, Digest.of(new byte[] {'a', 0, 'b'})));
     assertThat(logged(-1))
         .singleElement()
@@ -259,7 +279,8 @@ class StoredAttemptTest {
   @Test
   void stdout_thatIsNotText_isLoggedInBase64_withoutOutputs() throws IOException {
     erasable = true;
-    startAndPrint("a\0b").failed("no");
+    startAndPrint("a\0b");
+    ran.complete(AttemptResult.failed("no"));
 
     assertThat(end()).contains("no");
     assertThat(logged(-1)).containsExactly("(stdout, Base64) YQBi");
@@ -268,7 +289,8 @@ class StoredAttemptTest {
   @Test
   void stdout_thatFitsIntoTheLog_isThereWhole() throws IOException {
     String line = "é".repeat(500);
-    startAndPrint((line + "\n").repeat(800)).cancelled();
+    startAndPrint((line + "\n").repeat(800));
+    ran.complete(AttemptResult.CANCELLED);
 
     assertThat(end()).isEqualTo("cancelled");
     assertThat(Files.readAllLines(root.resolve("logs/ended/t@1")))
@@ -283,13 +305,13 @@ class StoredAttemptTest {
     erasable = isErasable;
     String text = "first\n" + ("x".repeat(200) + "\n").repeat(6_000) + "last\n";
     Digest digest = Digest.of(text.getBytes(StandardCharsets.UTF_8));
-    StoredAttempt attempt = startAndPrint(text);
-    attempt.log("error");
+    startAndPrint(text);
+    program.log("error");
 
-    attempt.failed("[disk-limit] no");
+    ran.complete(AttemptResult.failed("[disk-limit] no"));
 
     assertThat(end()).contains("no");
-    assertThat(runner.stored.getFirst().outputs()).isEmpty();
+    assertThat(runner().outputs()).isEmpty();
     assertThat(logged(-1)).startsWith("error", "(stdout) first");
     assertThat(logged(2)).contains("(stdout) last");
     List<String> stored = Files.readAllLines(root.resolve("logs/ended/t@1"));
@@ -322,10 +344,10 @@ class StoredAttemptTest {
 
   @Test
   void stdout_ofASuccessWithInvalidOutputs_isLogged() throws IOException {
-    StoredAttempt attempt = startAndPrint("42\n");
+    startAndPrint("42\n");
     Files.createSymbolicLink(new AttemptFolders(folder).outputs().resolve("link"), root);
 
-    attempt.succeeded(new byte[0]);
+    ran.complete(AttemptResult.succeeded(new byte[0]));
 
     assertThat(end()).startsWith("[invalid-result]");
     assertThat(logged(-1)).containsExactly("(stdout) 42");
@@ -333,7 +355,8 @@ class StoredAttemptTest {
 
   @Test
   void recover_afterACrash_addsStdoutToTheLog_andStoresIt() throws IOException {
-    startAndPrint("half\n").log("error");
+    startAndPrint("half\n");
+    program.log("error");
 
     logs = logs();
     AttemptStore.recover(root.resolve("attempts"), logs, Set.of());
@@ -349,7 +372,8 @@ class StoredAttemptTest {
 
   @Test
   void recover_masksTheOutput_althoughTheSecretsAreDeleted() throws IOException {
-    startAndPrint("a made-up b\n").log("error");
+    startAndPrint("a made-up b\n");
+    program.log("error");
     giveSecret();
     Files.writeString(
         Files.createDirectory(folder.resolve("log")).resolve("stderr.0"), "+ key=made-up\n");
@@ -363,22 +387,22 @@ class StoredAttemptTest {
 
   @Test
   void stdout_ofAFailure_isMaskedAsAnOutputFileToo() throws IOException {
-    StoredAttempt attempt = startAndPrint("\0made-up");
+    startAndPrint("\0made-up");
     giveSecret();
 
-    attempt.failed("no");
+    ran.complete(AttemptResult.failed("no"));
 
     assertThat(end()).contains("no");
-    assertThat(runner.stored.getFirst().outputs()).containsExactly(stdout("\0***"));
+    assertThat(runner().outputs()).containsExactly(stdout("\0***"));
     assertThat(upkeep()).containsExactly(stdout("\0***"));
   }
 
   @Test
   void stdout_withADamagedMask_isNotKept() throws IOException {
-    StoredAttempt attempt = startAndPrint("made-up");
+    startAndPrint("made-up");
     Files.writeString(folder.resolve("mask"), "");
 
-    attempt.cancelled();
+    ran.complete(AttemptResult.CANCELLED);
 
     assertThat(end()).isEqualTo("cancelled");
     assertThat(logged(-1)).singleElement().asString().contains("could not be masked");
@@ -397,9 +421,10 @@ class StoredAttemptTest {
 
   @Test
   void erasure_learnsOfStoredFilesThatItDoesNotName_untilItNamesThem() throws IOException {
-    startAndPrint("personal data\n").cancelled();
+    startAndPrint("personal data\n");
+    ran.complete(AttemptResult.CANCELLED);
     assertThat(end()).isEqualTo("cancelled");
-    Digest log = Objects.requireNonNull(runner.stored.getFirst().log()).digest();
+    Digest log = TaskFile.of(Objects.requireNonNull(runner().result().log())).digest();
     Digest stdout = upkeep().getFirst().digest();
 
     assertThat(erase()).containsExactlyInAnyOrder(log, stdout);
@@ -412,7 +437,8 @@ class StoredAttemptTest {
 
   @Test
   void erasure_whileTheStdoutIsBeingStored_isNotDone_andDeletesIt() throws IOException {
-    startAndPrint("personal data\n").cancelled();
+    startAndPrint("personal data\n");
+    ran.complete(AttemptResult.CANCELLED);
     assertThat(end()).isEqualTo("cancelled");
     logs.recover((_, _) -> true);
 
@@ -450,14 +476,15 @@ class StoredAttemptTest {
   @Test
   void success_waitsForTheSecondCopy() throws IOException {
     files.alone = true;
-    startWithOutput(() -> {}).succeeded(new byte[0]);
+    startWithOutput(() -> {});
+    ran.complete(AttemptResult.succeeded(new byte[0]));
     awaitWait();
-    assertThat(runner.end).isNotDone();
+    assertThat(runner().end).isNotDone();
 
     files.alone = false;
 
     assertThat(end()).isEqualTo("succeeded");
-    assertThat(runner.stored.getFirst().outputs())
+    assertThat(runner().outputs())
         .containsExactly(
             new TaskFile("out", 4, Digest.of("text".getBytes(StandardCharsets.UTF_8))));
   }
@@ -465,35 +492,35 @@ class StoredAttemptTest {
   @Test
   void cancel_endsTheWaitForTheSecondCopy() throws IOException {
     files.alone = true;
-    StoredAttempt attempt = startWithOutput(() -> {});
-    attempt.succeeded(new byte[0]);
+    startWithOutput(() -> {});
+    ran.complete(AttemptResult.succeeded(new byte[0]));
     awaitWait();
 
-    attempt.cancel();
+    runner().attempt.cancel();
 
     assertThat(end()).isEqualTo("cancelled");
   }
 
   @Test
   void closedGate_failsAnAttemptWithOutputs_andNamesNoFile() throws IOException {
-    StoredAttempt attempt =
-        startWithOutput(
-            () -> {
-              throw new FileStoreException(FileStoreException.Reason.INVALID, "too old");
-            });
-    attempt.log("line");
+    startWithOutput(
+        () -> {
+          throw new FileStoreException(FileStoreException.Reason.INVALID, "too old");
+        });
+    program.log("line");
 
-    attempt.succeeded(new byte[0]);
+    ran.complete(AttemptResult.succeeded(new byte[0]));
 
     assertThat(end()).isEqualTo("[outputs-not-stored] too old");
-    assertThat(runner.stored).isEmpty();
+    assertThat(runner().outputs()).isEmpty();
+    assertThat(runner().result().log()).isNull();
   }
 
   @Test
   void missingInput_failsTheAttempt_andLeavesNoOtherInput() throws IOException {
     TaskFile present = TaskFile.of("a", files.add(Files.writeString(root.resolve("a"), "a")));
 
-    var _ = start(List.of(present, new TaskFile("b", 1, Digest.of(new byte[1]))), () -> {});
+    start(List.of(present, new TaskFile("b", 1, Digest.of(new byte[1]))), () -> {});
 
     assertThat(end()).isEqualTo("[inputs-unavailable] absent");
   }

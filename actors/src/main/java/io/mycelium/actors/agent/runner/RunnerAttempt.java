@@ -2,28 +2,26 @@ package io.mycelium.actors.agent.runner;
 
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.health.Health;
 import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One attempt in a slot: its progress and log lines, which of them were reported, and its outcome.
- */
+/** One attempt in a slot: its progress, whether that was reported, and its outcome. */
 final class RunnerAttempt {
-  /** The most log lines that wait to be sent. */
-  private static final int MAX_LINES_PER_REPORT = 100;
-
   private final Lease lease;
   private final boolean erasable;
   private List<Lease> beside;
-  private final List<String> lines = new ArrayList<>();
   private ActorRef<RunnerReport> watcher;
-  private SlotTasks.Running running = () -> {};
+
+  /** Null while the attempt waits in the runner. */
+  private @Nullable RunningTask running;
+
   private double fraction;
   private String message = "";
   private String status = "";
@@ -83,19 +81,21 @@ final class RunnerAttempt {
   }
 
   /** Records that the attempt runs, with the handle that stops it. */
-  void runs(SlotTasks.Running now) {
+  void runs(RunningTask now) {
     running = now;
   }
 
   /** Stops the attempt. */
   void cancel() {
     cancelled = true;
-    running.cancel();
+    if (running != null) {
+      running.cancel();
+    }
   }
 
   /** Ends the attempt if its program still waits for memory, which only the slot can decide. */
   void giveBack() {
-    givenBack = givenBack || running.giveBack();
+    givenBack = givenBack || (running != null && running.giveBack());
   }
 
   /** Sends further reports to a new watcher, starting with the current status. */
@@ -120,57 +120,47 @@ final class RunnerAttempt {
     report();
   }
 
-  void declared(String adoptableBy) {
-    token = adoptableBy;
-    progressChanged = true;
-  }
-
   /** Whether the attempt has a token that no report has named, so that nobody can adopt it. */
   boolean hasUnsentToken() {
     return token != null && !tokenSent;
   }
 
-  void usedState() {
-    usedState = true;
+  /** Notes an update for the next report. */
+  void update(AttemptUpdate update) {
+    switch (update) {
+      case AttemptUpdate.Progress(double reached, String text) -> progressed(reached, text);
+      case AttemptUpdate.Status(String json) -> status = json;
+      case AttemptUpdate.Declared(String adoptableBy) -> token = adoptableBy;
+      case AttemptUpdate.UsedState() -> usedState = true;
+      case AttemptUpdate.Checked(int port, boolean healthy, String problem) ->
+          health = new Health(port, healthy, problem);
+      // The node writes logs to files, and no message carries their lines.
+      case AttemptUpdate.Line _ -> {
+        return;
+      }
+    }
     progressChanged = true;
-  }
-
-  void status(String json) {
-    status = json;
-    progressChanged = true;
-  }
-
-  /** Reports at once, because connections may be waiting. */
-  void health(Health now) {
-    health = now;
-    progressChanged = true;
-    report();
-  }
-
-  void logged(String line) {
-    lines.add(line);
-    if (lines.size() >= MAX_LINES_PER_REPORT) {
+    if (update instanceof AttemptUpdate.Checked) {
+      // Connections may be waiting.
       report();
     }
   }
 
-  /** Records the outcome, after sending the pending progress and log lines. */
+  boolean isGivenBack() {
+    return givenBack;
+  }
+
+  /** Records the outcome, after sending the pending progress. */
   void end(RunnerReport how) {
     // A task that has not heard the token yet need not store it.
     token = null;
     report();
-    outcome =
-        givenBack ? new RunnerReport.Cancelled(how.task(), how.attempt(), how.files(), true) : how;
-    watcher.tell(outcome);
+    outcome = how;
+    watcher.tell(how);
   }
 
-  /** Sends the progress and log lines that were not reported yet. */
+  /** Sends the progress if it has changed since the last report. */
   void report() {
-    LeaseHolder holder = lease.holder();
-    if (!lines.isEmpty()) {
-      watcher.tell(new RunnerReport.LogLines(holder.task(), holder.attempt(), lines));
-      lines.clear();
-    }
     if (progressChanged) {
       progressChanged = false;
       watcher.tell(progress());
@@ -179,7 +169,7 @@ final class RunnerAttempt {
 
   private RunnerReport progress() {
     LeaseHolder holder = lease.holder();
-    long bytes = running.awaitedBytes();
+    long bytes = running == null ? 0 : running.awaitedBytes();
     tokenSent = token != null;
     return new RunnerReport.Progress(
         holder.task(),

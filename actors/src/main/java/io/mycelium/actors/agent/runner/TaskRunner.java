@@ -1,12 +1,16 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.agent.runner.AttemptRelay.Say;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FairLine;
-import io.mycelium.runtime.health.Health;
+import io.mycelium.runtime.AttemptListener;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
@@ -45,7 +49,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   /** How long an outcome is kept. After sealing, its id may name a new task. */
   private static final Duration MAX_OUTCOME_AGE = Duration.ofDays(1);
 
-  /** How often progress and log lines are forwarded to the lease holder. */
+  /** How often progress is forwarded to the lease holder. */
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
   /** An attempt that does not stop loses its processors after this time, as its task has ended. */
@@ -87,7 +91,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private record Order(RunnerCommand command) implements Message {}
 
-  private record Said(LeaseHolder holder, Say say) implements Message {}
+  private record Updated(LeaseHolder holder, AttemptUpdate update) implements Message {}
+
+  private record Ended(LeaseHolder holder, AttemptResult result) implements Message {}
 
   private record Reserved(RunnerCommand.Start start) implements Message {}
 
@@ -147,7 +153,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Order.class, order -> handled(() -> onOrder(order.command())))
-        .onMessage(Said.class, said -> handled(() -> onSaid(said.holder(), said.say())))
+        .onMessage(Updated.class, told -> handled(() -> onUpdate(told.holder(), told.update())))
+        .onMessage(Ended.class, end -> handled(() -> onEnd(end.holder(), end.result())))
         .onMessage(
             ReportsDue.class, due -> handled(() -> live.values().forEach(RunnerAttempt::report)))
         .onMessage(Reserved.class, reserved -> handled(() -> onReserved(reserved.start())))
@@ -180,8 +187,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private void giveBack(LeaseHolder holder) {
     if (claiming.contains(holder)) {
-      var end = new RunnerReport.Cancelled(holder.task(), holder.attempt(), null, true);
-      onSaid(holder, new Say.End(end));
+      end(holder, RunnerMessages.reportOf(holder, AttemptResult.CANCELLED, true));
     } else if (live.containsKey(holder)) {
       live.get(holder).giveBack();
     }
@@ -226,7 +232,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     begun(holder);
     if (resumed != null) {
       // The node has reserved its processors since it found the attempt.
-      attempt.declared(resumed);
+      attempt.update(new AttemptUpdate.Declared(resumed));
       run(start);
       attempt.report();
     } else if (start.milliCpus() == 0) {
@@ -270,10 +276,22 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private void run(RunnerCommand.Start start) {
     LeaseHolder holder = start.lease().holder();
-    Objects.requireNonNull(live.get(holder)).queued(false);
+    RunnerAttempt attempt = Objects.requireNonNull(live.get(holder));
+    attempt.queued(false);
     continuing.add(start.lease(), Duration.ofMillis(start.continueMs()));
-    Objects.requireNonNull(live.get(holder))
-        .runs(slot.run(SlotTasks.Call.of(start), relayOf(holder)));
+    ActorRef<Message> self = getContext().getSelf();
+    RunningTask running = begin(start, update -> self.tell(new Updated(holder, update)));
+    attempt.runs(running);
+    // Not pipeToSelf: the message must be in the mailbox before the Finish of a slot that has died.
+    var _ = running.result().thenAccept(result -> self.tell(new Ended(holder, result)));
+  }
+
+  private RunningTask begin(RunnerCommand.Start start, AttemptListener listener) {
+    try {
+      return slot.run(RunnerMessages.specOf(start).reportingTo(listener));
+    } catch (IllegalArgumentException e) {
+      return RunningTask.ended(AttemptResult.refused(e));
+    }
   }
 
   private void begun(LeaseHolder holder) {
@@ -315,7 +333,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       continuing.remove(attempt.lease());
       attempt.cancel();
       if (deferred.containsKey(holder) || claiming.contains(holder)) {
-        onSaid(holder, new Say.End(new RunnerReport.Cancelled(holder.task(), holder.attempt())));
+        onEnd(holder, AttemptResult.CANCELLED);
       }
     }
   }
@@ -337,51 +355,46 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     }
   }
 
-  private void onSaid(LeaseHolder holder, Say say) {
+  private void onUpdate(LeaseHolder holder, AttemptUpdate update) {
     RunnerAttempt attempt = live.get(holder);
-    if (attempt == null) {
-      return;
-    }
-    if (!(say instanceof Say.End) && !timers.isTimerActive(new ReportsDue())) {
-      timers.startSingleTimer(new ReportsDue(), REPORT_INTERVAL);
-    }
-    switch (say) {
-      case Say.Progress(double fraction, String message) -> attempt.progressed(fraction, message);
-      case Say.Status(String json) -> attempt.status(json);
-      case Say.Checked(Health health) -> attempt.health(health);
-      case Say.Declared(String token) -> attempt.declared(token);
-      case Say.UsedState() -> attempt.usedState();
-      case Say.Line(String text) -> attempt.logged(text);
-      case Say.End(RunnerReport report) -> {
-        if (report instanceof RunnerReport.Failed failed
-            && !attempt.isCancelled()
-            && !failed.outOfRoom()) {
-          // A rollout stores the reason in its own events.
-          String reason = attempt.isErasable() ? "its message is encrypted" : failed.reason();
-          settings.failed().accept(new FailedAttempt(holder, attempt.beside(), reason));
-        }
-        continuing.remove(attempt.lease());
-        cpus.release(attempt);
-        if (attempt.hasUnsentToken()) {
-          slot.forget(holder);
-        }
-        attempt.end(report);
-        live.remove(holder);
-        ended.put(holder, attempt);
-        if (ended.size() > MAX_OUTCOMES) {
-          ended.remove(ended.keySet().iterator().next());
-        }
-        turns.remove(holder);
-        if (!claiming.remove(holder) && deferred.remove(holder) == null) {
-          turns.next(1).findFirst().ifPresent(this::runDeferred);
-        }
+    if (attempt != null) {
+      attempt.update(update);
+      if (!timers.isTimerActive(new ReportsDue())) {
+        timers.startSingleTimer(new ReportsDue(), REPORT_INTERVAL);
       }
     }
   }
 
-  private AttemptRelay relayOf(LeaseHolder holder) {
-    ActorRef<Message> self = getContext().getSelf();
-    return new AttemptRelay(holder, say -> self.tell(new Said(holder, say)));
+  private void onEnd(LeaseHolder holder, AttemptResult result) {
+    RunnerAttempt attempt = live.get(holder);
+    if (attempt != null) {
+      end(holder, RunnerMessages.reportOf(holder, result, attempt.isGivenBack()));
+    }
+  }
+
+  private void end(LeaseHolder holder, RunnerReport report) {
+    RunnerAttempt attempt = Objects.requireNonNull(live.remove(holder));
+    if (report instanceof RunnerReport.Failed failed
+        && !attempt.isCancelled()
+        && !failed.outOfRoom()) {
+      // A rollout stores the reason in its own events.
+      String reason = attempt.isErasable() ? "its message is encrypted" : failed.reason();
+      settings.failed().accept(new FailedAttempt(holder, attempt.beside(), reason));
+    }
+    continuing.remove(attempt.lease());
+    cpus.release(attempt);
+    if (attempt.hasUnsentToken()) {
+      slot.forget(holder);
+    }
+    attempt.end(report);
+    ended.put(holder, attempt);
+    if (ended.size() > MAX_OUTCOMES) {
+      ended.remove(ended.keySet().iterator().next());
+    }
+    turns.remove(holder);
+    if (!claiming.remove(holder) && deferred.remove(holder) == null) {
+      turns.next(1).findFirst().ifPresent(this::runDeferred);
+    }
   }
 
   private void cancelAll() {

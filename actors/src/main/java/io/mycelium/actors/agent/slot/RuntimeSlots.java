@@ -19,24 +19,19 @@ import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException;
 import io.mycelium.distribution.cache.CachedBundle;
 import io.mycelium.distribution.cache.ComponentDiskCache;
-import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.runtime.AttemptFolders;
-import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.AttemptSpec;
-import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.exec.ProgramTier;
 import io.mycelium.runtime.fetch.Wanted;
-import io.mycelium.runtime.health.CheckedAttempt;
 import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.mask.ReadSecrets;
 import io.mycelium.runtime.memory.MemoryFigure;
@@ -51,10 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Slots in some tier: each bundle is checked against its chunks, unpacked and loaded by itself. */
 public final class RuntimeSlots implements Slots {
@@ -168,12 +160,16 @@ public final class RuntimeSlots implements Slots {
           unpacked,
           new IsolationPolicy.Choice(choice.isolation(), loaded.confinement().orElse(choice.why())),
           mostCounted(wanted, manifest.manifest()),
-          manifest.manifest().declaration().healthChecks(),
           manifest.manifest().declaration().linksInputs(),
-          manifest.manifest().program().map(Program::fixedPort).orElse(0),
-          isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text),
+          new RuntimeTasks(
+              loaded,
+              manifest.manifest().declaration().healthChecks(),
+              manifest.manifest().program().map(Program::fixedPort).orElse(0),
+              isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text),
+              secrets,
+              new BaselineSettings(wanted.component(), configurations, isProgram),
+              started),
           secrets,
-          new BaselineSettings(wanted.component(), configurations, isProgram),
           started);
     } catch (LoadException e) {
       isInUse = e.left().isPresent();
@@ -191,12 +187,9 @@ public final class RuntimeSlots implements Slots {
                               unpacked,
                               choice,
                               Long.MAX_VALUE,
-                              Map.of(),
                               false,
-                              0,
-                              text -> text,
+                              _ -> RunningTask.ended(AttemptResult.failed("its start has failed")),
                               secrets,
-                              new BaselineSettings(wanted.component(), Map.of(), false),
                               started),
                           left.bytes()))
               .orElse(null));
@@ -350,12 +343,9 @@ public final class RuntimeSlots implements Slots {
       UnpackedFolder unpacked,
       IsolationPolicy.Choice isolation,
       long mostCountedBytes,
-      Map<String, HealthCheck> checks,
       boolean linksInputs,
-      int fixedPort,
-      UnaryOperator<String> explained,
+      SlotTasks tasks,
       ReadSecrets secrets,
-      BaselineSettings settings,
       StartedComponents started)
       implements Loaded {
     @Override
@@ -373,78 +363,6 @@ public final class RuntimeSlots implements Slots {
                 unpacked.delete();
                 return secrets.masked(reason);
               });
-    }
-
-    @Override
-    public SlotTasks tasks() {
-      return this::run;
-    }
-
-    private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
-      Supplier<Optional<String>> conflicts = settings.conflicts(call.settings());
-      Optional<String> conflict = conflicts.get();
-      // A program that still runs must be adopted, and fails at its end.
-      if (conflict.isPresent() && !call.resumes()) {
-        listener.failed(conflict.get());
-        return () -> {};
-      }
-      InvocationRelay relay =
-          new InvocationRelay(listener, secrets, isolation.isolation() == Isolation.PROGRAM);
-      try {
-        AttemptSpec attempt =
-            new AttemptSpec(
-                call.holder().task(),
-                call.holder().attempt(),
-                call.operation(),
-                call.input(),
-                relay,
-                AttemptFolders.in(call.folder()),
-                call.priority(),
-                0,
-                false,
-                call.standing(),
-                call.lane().submitter(),
-                call.lane().job(),
-                call.milliCpus(),
-                settings.values(call.settings()),
-                call.resident());
-        HealthCheck check = checks.get(call.operation());
-        RunningTask running =
-            check == null
-                ? component.run(attempt)
-                : CheckedAttempt.start(component::run, attempt.on(fixedPort), check, relay::health);
-        var _ =
-            running
-                .outcome()
-                .thenAccept(outcome -> end(checked(outcome, conflicts), running, listener));
-        return new RuntimeAttempt(running);
-      } catch (RejectedExecutionException | IllegalArgumentException e) {
-        if (!started.isSilenced(component)) {
-          listener.failing(FailureCode.of(e));
-          listener.failed(String.valueOf(e.getMessage()));
-        }
-        return () -> {};
-      }
-    }
-
-    private static TaskOutcome checked(TaskOutcome outcome, Supplier<Optional<String>> conflicts) {
-      return outcome instanceof TaskOutcome.Succeeded
-          ? conflicts.get().<TaskOutcome>map(TaskOutcome.Failed::new).orElse(outcome)
-          : outcome;
-    }
-
-    private void end(TaskOutcome outcome, RunningTask attempt, SlotTasks.Listener listener) {
-      if (started.isSilenced(component)) {
-        return;
-      }
-      switch (outcome) {
-        case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
-        case TaskOutcome.Failed(String reason) -> {
-          listener.failing(attempt.failureCode());
-          listener.failed(explained.apply(secrets.maskedReason(reason)));
-        }
-        case TaskOutcome.Cancelled() -> listener.cancelled();
-      }
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.AttemptListener;
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.Map;
 import java.util.Objects;
@@ -11,7 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A slot whose attempts end when the test says so. */
 final class FakeSlot implements SlotTasks {
-  final Map<Long, Listener> listeners = new ConcurrentHashMap<>();
+  final Map<Long, AttemptListener> listeners = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<AttemptResult>> results = new ConcurrentHashMap<>();
   final Map<Long, CompletableFuture<Boolean>> cancelled = new ConcurrentHashMap<>();
   final AtomicInteger started = new AtomicInteger();
   final Map<LeaseHolder, String> found = new ConcurrentHashMap<>();
@@ -27,16 +33,22 @@ final class FakeSlot implements SlotTasks {
   }
 
   @Override
-  public Running run(Call call, Listener listener) {
-    long attempt = call.holder().attempt();
+  public RunningTask run(AttemptSpec spec) {
+    long attempt = spec.attempt();
     started.incrementAndGet();
     CompletableFuture<Boolean> cancel = new CompletableFuture<>();
     cancelled.put(attempt, cancel);
-    listeners.put(attempt, listener);
-    return () -> cancel.complete(true);
+    CompletableFuture<AttemptResult> result = new CompletableFuture<>();
+    results.put(attempt, result);
+    listeners.put(attempt, spec.listener());
+    return RunningTask.of(result, () -> cancel.complete(true));
   }
 
-  Listener listener(long attempt) {
+  void end(long attempt, AttemptResult result) {
+    Objects.requireNonNull(results.get(attempt)).complete(result);
+  }
+
+  AttemptListener listener(long attempt) {
     return Objects.requireNonNull(listeners.get(attempt));
   }
 

@@ -12,7 +12,9 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Lane;
+import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
@@ -56,9 +58,17 @@ class TaskRunnerTest {
   @Test
   void attempt_thatSucceeds_isReportedWithItsResult() {
     start(1);
-    slot.listener(1).succeeded("42".getBytes(UTF_8));
+    slot.end(1, AttemptResult.succeeded("42".getBytes(UTF_8)));
     assertThat(holder.expectMessageClass(RunnerReport.Succeeded.class).result())
         .isEqualTo("42".getBytes(UTF_8));
+  }
+
+  @Test
+  void start_withTooLargeAnInput_failsOnlyThatAttempt() {
+    Lease lease = lease(1, GENERATION, INCARNATION);
+    runner.tell(new RunnerCommand.Start(lease, List.of(), "op", new byte[1 << 20], holder.ref()));
+    assertThat(holder.expectMessageClass(RunnerReport.Failed.class).reason()).contains("limit");
+    start(2);
   }
 
   @Test
@@ -78,7 +88,7 @@ class TaskRunnerTest {
         new RunnerCommand.Start(
             lease(1, GENERATION, INCARNATION), List.of(), "op", new byte[0], moved.ref()));
     moved.expectMessageClass(RunnerReport.Progress.class);
-    slot.listener(1).failed("no");
+    slot.end(1, AttemptResult.failed("no"));
     assertThat(moved.expectMessageClass(RunnerReport.Failed.class).reason()).isEqualTo("no");
     assertThat(slot.started).hasValue(1);
   }
@@ -86,7 +96,7 @@ class TaskRunnerTest {
   @Test
   void watch_afterTheEnd_hearsTheOutcomeAgain() {
     start(1);
-    slot.listener(1).cancelled();
+    slot.end(1, AttemptResult.CANCELLED);
     holder.expectMessageClass(RunnerReport.Cancelled.class);
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Cancelled.class);
@@ -101,7 +111,7 @@ class TaskRunnerTest {
     slow.tell(start);
     slow.tell(start);
     holder.expectMessageClass(RunnerReport.Progress.class);
-    slot.listener(1).succeeded(new byte[0]);
+    slot.end(1, AttemptResult.succeeded(new byte[0]));
     holder.expectMessageClass(RunnerReport.Succeeded.class);
 
     TIME.timePasses(tick);
@@ -133,7 +143,7 @@ class TaskRunnerTest {
     start(2);
     runner.tell(order(lease(1, GENERATION, INCARNATION)));
     holder.expectMessage(new RunnerReport.NotRunning(TASK, 1));
-    slot.listener(2).succeeded(new byte[0]);
+    slot.end(2, AttemptResult.succeeded(new byte[0]));
     holder.expectMessageClass(RunnerReport.Succeeded.class);
     runner.tell(order(lease(1, GENERATION, INCARNATION)));
     holder.expectMessage(new RunnerReport.NotRunning(TASK, 1));
@@ -145,7 +155,7 @@ class TaskRunnerTest {
     start(1);
     TIME.timePasses(Duration.ofSeconds(5));
     renewals.expectMessage(lease(1, GENERATION, INCARNATION));
-    slot.listener(1).succeeded(new byte[0]);
+    slot.end(1, AttemptResult.succeeded(new byte[0]));
     holder.expectMessageClass(RunnerReport.Succeeded.class);
     TIME.timePasses(Duration.ofSeconds(5));
     renewals.expectNoMessage();
@@ -173,7 +183,6 @@ class TaskRunnerTest {
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
     TIME.timePasses(Duration.ofMillis(100));
-    holder.expectMessage(new RunnerReport.LogLines(TASK, 1, List.of("line")));
     assertThat(holder.expectMessageClass(RunnerReport.Progress.class).message())
         .isEqualTo("step 50");
     holder.expectNoMessage();
@@ -182,7 +191,7 @@ class TaskRunnerTest {
   @Test
   void failure_isWitnessedOnceWithWhatWasLeased_butNotThatOfAnAttemptThatWasToldToStop() {
     start(1);
-    slot.listener(1).failed("no");
+    slot.end(1, AttemptResult.failed("no"));
     Lease lease = lease(1, GENERATION, INCARNATION);
     failures.expectMessage(new TaskRunner.FailedAttempt(lease.holder(), List.of(lease), "no"));
     holder.expectMessageClass(RunnerReport.Failed.class);
@@ -191,10 +200,10 @@ class TaskRunnerTest {
     start(2);
     runner.tell(new RunnerCommand.Cancel(TASK, 2));
     assertThat(slot.awaitCancel(2)).isTrue();
-    slot.listener(2).failed("interrupted");
+    slot.end(2, AttemptResult.failed("interrupted"));
     holder.expectMessageClass(RunnerReport.Failed.class);
     start(3);
-    slot.listener(3).succeeded(new byte[0]);
+    slot.end(3, AttemptResult.succeeded(new byte[0]));
     failures.expectNoMessage();
   }
 
@@ -221,7 +230,7 @@ class TaskRunnerTest {
             null));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
-    slot.listener(1).failed("no account of Ada");
+    slot.end(1, AttemptResult.failed("no account of Ada"));
 
     assertThat(failures.receiveMessage().reason()).doesNotContain("Ada");
   }
@@ -234,7 +243,7 @@ class TaskRunnerTest {
     runner.tell(new RunnerCommand.Rebound(TASK, 1, List.of(next)));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
-    slot.listener(1).failed("no");
+    slot.end(1, AttemptResult.failed("no"));
 
     failures.expectMessage(new TaskRunner.FailedAttempt(lease.holder(), List.of(next), "no"));
   }
@@ -262,7 +271,7 @@ class TaskRunnerTest {
     holder.expectMessageClass(RunnerReport.Cancelled.class);
     assertThat(slot.started).hasValue(TaskRunner.MAX_RUNNING);
 
-    slot.listener(1).succeeded(new byte[0]);
+    slot.end(1, AttemptResult.succeeded(new byte[0]));
     holder.expectMessageClass(RunnerReport.Succeeded.class);
     runner.tell(new RunnerCommand.Watch(TASK, 9, holder.ref()));
     holder.expectMessageClass(RunnerReport.NotRunning.class);
@@ -306,8 +315,8 @@ class TaskRunnerTest {
     }
     holder.receiveSeveralMessages(3);
 
-    slot.listener(1).succeeded(new byte[0]);
-    slot.listener(2).succeeded(new byte[0]);
+    slot.end(1, AttemptResult.succeeded(new byte[0]));
+    slot.end(2, AttemptResult.succeeded(new byte[0]));
     runner.tell(new RunnerCommand.Watch(TASK, 9, holder.ref()));
     holder.receiveSeveralMessages(3);
 
@@ -369,9 +378,10 @@ class TaskRunnerTest {
     start(2);
     runner.tell(new RunnerCommand.Watch(TASK, 2, holder.ref(), true));
     holder.expectMessageClass(RunnerReport.Progress.class);
-    slot.listener(2).outOfRoom();
-    slot.listener(2).failing(FailureCode.PROCESS_ENDED);
-    slot.listener(2).failed("full");
+    slot.end(
+        2,
+        AttemptResult.of(new TaskOutcome.Failed("full"), FailureCode.PROCESS_ENDED)
+            .outOfRoomIf(true));
     holder.expectMessage(new RunnerReport.Failed(TASK, 2, "full", null, true, "process-ended"));
     failures.expectNoMessage(Duration.ZERO);
     assertThat(slot.started).hasValue(1);
@@ -390,8 +400,7 @@ class TaskRunnerTest {
     assertThat(first.token()).isEqualTo("right");
     assertThat(first.queued()).isFalse();
 
-    slot.listener(1).lost();
-    slot.listener(1).failed("it is gone");
+    slot.end(1, AttemptResult.lost("it is gone"));
     holder.expectMessage(new RunnerReport.NotRunning(TASK, 1));
     failures.expectNoMessage(Duration.ZERO);
   }

@@ -3,12 +3,11 @@ package io.mycelium.actors.agent.slot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.BundleWriter;
@@ -148,10 +147,7 @@ abstract class EchoSlots {
   }
 
   static String run(Slots.Loaded slot, String operation) throws Exception {
-    Ending ending = new Ending();
-    slot.tasks()
-        .run(new SlotTasks.Call(new TaskId("t"), 1, operation, "hello".getBytes(UTF_8)), ending);
-    return ending.end.get(30, TimeUnit.SECONDS);
+    return new Ending(slot, operation, "hello").end.get(30, TimeUnit.SECONDS);
   }
 
   Wanted wanted(String component) {

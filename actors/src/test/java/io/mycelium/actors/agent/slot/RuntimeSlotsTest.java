@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.agent.fetch.BundleUses;
+import io.mycelium.actors.agent.fetch.Bundles;
+import io.mycelium.actors.agent.fetch.PeerFirstBundles;
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.instance.Download;
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
@@ -173,9 +176,8 @@ class RuntimeSlotsTest extends EchoSlots {
     try {
       Slots.Loaded slot =
           slots(tiers(tier, calls), _ -> Optional.of(manifest)).load(wanted("echo"));
-      Ending ending = new Ending();
 
-      slot.tasks().run(new SlotTasks.Call(new TaskId("t"), 1, "tell", new byte[0]), ending);
+      Ending ending = new Ending(slot, "tell", "");
 
       // The code stays, since decisions read it.
       assertThat(ending.end.get(30, TimeUnit.SECONDS))
@@ -289,10 +291,8 @@ class RuntimeSlotsTest extends EchoSlots {
   @Test
   void task_thatIsCancelled_endsAsCancelled() throws Exception {
     Slots.Loaded slot = slots().load(wanted("echo"));
-    Ending ending = new Ending();
-    SlotTasks.Running running =
-        slot.tasks().run(new SlotTasks.Call(new TaskId("t"), 1, "wait", new byte[0]), ending);
-    running.cancel();
+    Ending ending = new Ending(slot, "wait", "");
+    ending.running.cancel();
     assertThat(ending.end.get(30, TimeUnit.SECONDS)).isEqualTo("cancelled");
     slot.unload(Duration.ofSeconds(30)).toCompletableFuture().get(60, TimeUnit.SECONDS);
   }

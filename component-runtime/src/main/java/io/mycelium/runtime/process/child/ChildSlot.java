@@ -5,6 +5,8 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Members;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptSpec;
+import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.LoadException;
@@ -12,7 +14,6 @@ import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.RuntimeLimits;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.ProcessTree;
@@ -171,23 +172,19 @@ final class ChildSlot {
     try {
       RunningTask running =
           loaded.run(
-              new AttemptSpec(
-                      run.task(),
-                      run.attempt(),
-                      run.operation(),
-                      run.input(),
-                      new ToTheNode(run.run()),
-                      AttemptFolders.in(run.folder()))
+              AttemptSpec.of(run.task(), run.attempt(), run.operation(), run.input())
+                  .reportingTo(update -> forward(run.run(), update))
+                  .in(AttemptFolders.in(run.folder()))
                   .on(run.port()));
       runs.put(run.run(), running);
       continuation.started(run.task(), run.attempt(), running);
       var _ =
           running
-              .outcome()
+              .result()
               .thenAccept(
                   how -> {
                     runs.remove(run.run());
-                    tell(new ToNode.Ended(run.run(), how, running.failureCode()));
+                    tell(new ToNode.Ended(run.run(), how.outcome(), how.code()));
                   });
     } catch (RejectedExecutionException | IllegalArgumentException e) {
       tell(failed(run.run(), FailureCode.of(e), String.valueOf(e.getMessage())));
@@ -221,27 +218,15 @@ final class ChildSlot {
     }
   }
 
-  /** Forwards an attempt's updates to the node. */
-  private final class ToTheNode implements AttemptSpec.Listener {
-    private final long run;
-
-    ToTheNode(long run) {
-      this.run = run;
-    }
-
-    @Override
-    public void progress(double fraction, String message) {
-      tell(new ToNode.Progress(run, fraction, message));
-    }
-
-    @Override
-    public void status(String json) {
-      tell(new ToNode.Status(run, json));
-    }
-
-    @Override
-    public void log(String line) {
-      node.putAndWait(ToNodeCodec.encode(new ToNode.Line(run, line)));
+  private void forward(long run, AttemptUpdate update) {
+    switch (update) {
+      case AttemptUpdate.Progress(double fraction, String message) ->
+          tell(new ToNode.Progress(run, fraction, message));
+      case AttemptUpdate.Status(String json) -> tell(new ToNode.Status(run, json));
+      case AttemptUpdate.Line(String text) ->
+          node.putAndWait(ToNodeCodec.encode(new ToNode.Line(run, text)));
+      // These arise only in the node's JVM.
+      case AttemptUpdate.Checked _, AttemptUpdate.Declared _, AttemptUpdate.UsedState _ -> {}
     }
   }
 

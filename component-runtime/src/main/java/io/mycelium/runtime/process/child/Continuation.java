@@ -28,7 +28,7 @@ final class Continuation {
   void started(TaskId task, long attempt, RunningTask running) {
     Run run = new Run(task, attempt, running);
     runs.add(run);
-    var _ = running.outcome().thenRun(() -> runs.remove(run));
+    var _ = running.result().thenRun(() -> runs.remove(run));
   }
 
   /**
@@ -73,7 +73,7 @@ final class Continuation {
   }
 
   private static boolean ends(RunningTask running, long untilNanos) {
-    CompletableFuture<Boolean> ended = running.outcome().thenApply(_ -> true);
+    CompletableFuture<Boolean> ended = running.result().thenApply(_ -> true);
     return ended
         .completeOnTimeout(false, Math.max(0, untilNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
         .join();

@@ -1,9 +1,10 @@
 package io.mycelium.runtime.process.host;
 
+import io.mycelium.runtime.AttemptResult;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.process.protocol.ToChild;
 import java.util.List;
@@ -59,8 +60,7 @@ final class ChildRuns {
   void ended(long number, TaskOutcome how, FailureCode code) {
     Run known = runs.remove(number);
     if (known != null) {
-      known.code = code;
-      known.outcome.complete(how);
+      known.result.complete(AttemptResult.of(how, code));
     }
   }
 
@@ -72,12 +72,10 @@ final class ChildRuns {
   private final class Run implements RunningTask {
     private final long number;
     private final AttemptSpec spec;
-    private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+    private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
 
     /** One budget for each run, so that no other run can make it lose its last status. */
     private final LineBudget statuses = new LineBudget(nanos);
-
-    private volatile FailureCode code = FailureCode.OPERATION_FAILED;
 
     Run(long number, AttemptSpec spec) {
       this.number = number;
@@ -85,18 +83,13 @@ final class ChildRuns {
     }
 
     @Override
-    public CompletableFuture<TaskOutcome> outcome() {
-      return outcome;
-    }
-
-    @Override
-    public FailureCode failureCode() {
-      return code;
+    public CompletableFuture<AttemptResult> result() {
+      return result;
     }
 
     @Override
     public void cancel() {
-      if (!outcome.isDone()) {
+      if (!result.isDone()) {
         link.tell(new ToChild.Cancel(number));
       }
     }

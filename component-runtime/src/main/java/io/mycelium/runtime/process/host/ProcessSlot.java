@@ -2,6 +2,7 @@ package io.mycelium.runtime.process.host;
 
 import io.mycelium.api.Version;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -11,7 +12,6 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotPrograms;
 import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.confinement.Confinement;

@@ -8,14 +8,15 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.ComponentJars;
+import io.mycelium.runtime.Fixture;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
-import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.confinement.CgroupConfinement;
@@ -157,22 +158,8 @@ public final class ProcessFixture {
 
   RunningTask start(LoadedSlot slot, String operation, String input, String task) {
     return slot.run(
-        new AttemptSpec(
-            new TaskId(task),
-            1,
-            operation,
-            input.getBytes(StandardCharsets.UTF_8),
-            new AttemptSpec.Listener() {
-              @Override
-              public void progress(double fraction, String message) {
-                reports.add(fraction + " " + message);
-              }
-
-              @Override
-              public void log(String line) {
-                reports.add(line);
-              }
-            }));
+        AttemptSpec.of(new TaskId(task), 1, operation, input.getBytes(StandardCharsets.UTF_8))
+            .reportingTo(Fixture.collecting(reports)));
   }
 
   String run(LoadedSlot slot, String operation) throws Exception {

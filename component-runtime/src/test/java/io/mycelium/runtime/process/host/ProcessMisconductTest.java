@@ -88,7 +88,7 @@ class ProcessMisconductTest {
 
     assertThat(ProcessFixture.text(ProcessFixture.await(waits.outcome())))
         .startsWith("failed: its process ended with 7");
-    assertThat(waits.failureCode()).isEqualTo(FailureCode.PROCESS_ENDED);
+    assertThat(waits.result().join().code()).isEqualTo(FailureCode.PROCESS_ENDED);
     assertThat(ProcessFixture.await(slot.died())).startsWith("its process ended with 7");
     assertThat(fixture.run(neighbour, "echo")).isEqualTo("in");
     assertThat(neighbour.died()).isNotDone();
@@ -135,7 +135,7 @@ class ProcessMisconductTest {
     assertThat(outcome).isInstanceOf(UnloadOutcome.Unloaded.class);
     assertThat(ProcessFixture.text(ProcessFixture.await(hangs.outcome())))
         .contains("did not end when its component was unloaded");
-    assertThat(hangs.failureCode()).isEqualTo(FailureCode.UNLOADED);
+    assertThat(hangs.result().join().code()).isEqualTo(FailureCode.UNLOADED);
     assertThat(fixture.processes()).isZero();
   }
 

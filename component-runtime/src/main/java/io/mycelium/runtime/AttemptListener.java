@@ -1,0 +1,26 @@
+package io.mycelium.runtime;
+
+/** Receives the updates of one attempt, on any thread; must not block for long. */
+@FunctionalInterface
+public interface AttemptListener {
+  /** Ignores all updates. */
+  AttemptListener NONE = _ -> {};
+
+  /** Takes one update. The other methods are short forms of this one. */
+  void tell(AttemptUpdate update);
+
+  /** Tells the attempt's progress. */
+  default void progress(double fraction, String message) {
+    tell(new AttemptUpdate.Progress(fraction, message));
+  }
+
+  /** Tells the attempt's status. */
+  default void status(String json) {
+    tell(new AttemptUpdate.Status(json));
+  }
+
+  /** Tells a line of the attempt's log. */
+  default void log(String line) {
+    tell(new AttemptUpdate.Line(line));
+  }
+}
