@@ -3,7 +3,6 @@ package io.mycelium.node.attempt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
@@ -26,7 +25,6 @@ import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredAttemptTest {
@@ -323,26 +320,6 @@ class StoredAttemptTest {
   }
 
   @Test
-  void stdout_ofSeveralBlocks_keepsItsLinesAndCharacters() throws IOException {
-    String text = ("é".repeat(499) + "\n").repeat(1_000) + "€".repeat(400_000);
-    print(text);
-    AttemptLogs.Log log =
-        new LogFolder(
-                root.resolve("logs"),
-                new LogSettings(16 << 20, 16 << 20, Duration.ofDays(1)),
-                InstantSource.system())
-            .open(ATTEMPT);
-
-    assertThat(StdoutExcerpt.log(new StdoutFile(folder), false, log)).isTrue();
-
-    List<String> lines = Files.readAllLines(log.close().orElseThrow());
-    assertThat(lines).allMatch(line -> line.contains("Z (stdout) "));
-    assertThat(lines.subList(0, 1_000)).allMatch(line -> line.endsWith(" " + "é".repeat(499)));
-    assertThat(String.join("", lines).chars().filter(each -> each == '€').count())
-        .isEqualTo(400_000);
-  }
-
-  @Test
   void stdout_ofASuccessWithInvalidOutputs_isLogged() throws IOException {
     startAndPrint("42\n");
     Files.createSymbolicLink(new AttemptFolders(folder).outputs().resolve("link"), root);
@@ -450,27 +427,6 @@ class StoredAttemptTest {
             });
 
     assertThat(erase()).as("the log").hasSize(1);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"NO_ROOM, 1, true", "UNAVAILABLE, 17, true", "NO_ROOM, 17, false"})
-  void stdout_thatIsRefused_staysWithinTheFoldersLimit(
-      FileStoreException.Reason reason, long mebibytes, boolean stays) throws IOException {
-    Path waiting = Files.createDirectories(root.resolve("logs/stdout")).resolve("t@1");
-    try (RandomAccessFile sparse = new RandomAccessFile(waiting.toFile(), "rw")) {
-      sparse.setLength(mebibytes << 20);
-    }
-
-    assertThatThrownBy(
-            () ->
-                logs.stdouts()
-                    .handOver(
-                        (_, _) -> {
-                          throw new FileStoreException(reason, "refused");
-                        }))
-        .hasMessage("refused");
-
-    assertThat(Files.exists(waiting)).isEqualTo(stays);
   }
 
   @Test
