@@ -4,7 +4,6 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.AttemptUpdate;

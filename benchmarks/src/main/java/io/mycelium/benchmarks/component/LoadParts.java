@@ -1,6 +1,5 @@
 package io.mycelium.benchmarks.component;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.RuntimeSlots;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.agent.slot.Tiers;

@@ -2,7 +2,6 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.distribution.file.FileStoreException;
@@ -15,6 +14,7 @@ import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

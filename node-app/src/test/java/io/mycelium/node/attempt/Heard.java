@@ -2,13 +2,13 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

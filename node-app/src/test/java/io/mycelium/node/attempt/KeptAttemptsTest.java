@@ -2,7 +2,6 @@ package io.mycelium.node.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -29,15 +29,18 @@ class KeptStdoutTest {
 
   KeptStdoutTest(@TempDir Path root) {
     this.root = root;
-    this.logs = new LogFolder(root.resolve("logs"), new LogSettings(16 << 20, 16 << 20, Duration.ofDays(1)), InstantSource.system());
+    this.logs =
+        new LogFolder(
+            root.resolve("logs"),
+            new LogSettings(16 << 20, 16 << 20, Duration.ofDays(1)),
+            InstantSource.system());
   }
 
   @Test
   void stdout_ofSeveralBlocks_keepsItsLinesAndCharacters() throws IOException {
     String text = ("é".repeat(499) + "\n").repeat(1_000) + "€".repeat(400_000);
     Files.writeString(new StdoutFile(root).path(), text);
-    AttemptLogs.Log log =
-        logs.open(new LeaseHolder(new TaskId("t"), 1));
+    AttemptLogs.Log log = logs.open(new LeaseHolder(new TaskId("t"), 1));
 
     assertThat(StdoutExcerpt.log(new StdoutFile(root), false, log)).isTrue();
 

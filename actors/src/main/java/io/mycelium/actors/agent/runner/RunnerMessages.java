@@ -3,7 +3,6 @@ package io.mycelium.actors.agent.runner;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
@@ -13,6 +12,7 @@ import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.lifecycle.LeaseHolder;

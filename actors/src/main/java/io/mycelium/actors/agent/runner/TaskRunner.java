@@ -1,7 +1,5 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.runtime.AttemptListener;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;

@@ -3,7 +3,6 @@ package io.mycelium.actors.agent.slot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;

@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.agent.fetch.BundleUses;
-import io.mycelium.actors.agent.fetch.Bundles;
-import io.mycelium.actors.agent.fetch.PeerFirstBundles;
-import io.mycelium.actors.agent.fetch.Wanted;
-import io.mycelium.actors.instance.Download;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
