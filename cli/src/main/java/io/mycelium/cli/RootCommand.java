@@ -62,6 +62,7 @@ import io.mycelium.cli.task.ScheduleVerbsCommand;
 import io.mycelium.cli.task.TaskCommand;
 import io.mycelium.cli.vm.VmConsoleCommand;
 import io.mycelium.distribution.extension.BundledExtensions;
+import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.OperatorWords;
@@ -301,6 +302,7 @@ public final class RootCommand extends BaseCommand {
   private static boolean isRefusal(Exception e) {
     return e instanceof RefusedException
         || e instanceof WardenException
+        || e instanceof SourceException
         || e instanceof VerificationException;
   }
 

@@ -6,7 +6,10 @@ import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.ignore.PreparedFolder;
+import io.mycelium.distribution.source.ReleaseFolder;
+import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.kit.ComponentDescription.Links;
@@ -158,6 +161,10 @@ public final class BundleMojo extends AbstractMojo {
   @Parameter(property = "mycelium.key")
   @Nullable File key;
 
+  /** A folder that gets the signed bundle and its release log. It needs {@code key}. */
+  @Parameter(property = "mycelium.to")
+  @Nullable File to;
+
   /** For Maven. */
   public BundleMojo() {
     this(System::getenv);
@@ -169,6 +176,10 @@ public final class BundleMojo extends AbstractMojo {
 
   @Override
   public void execute() throws MojoExecutionException, MojoFailureException {
+    if (to != null && key == null) {
+      throw new MojoFailureException(
+          "mycelium.to needs a signing key: add -Dmycelium.key=FILE; 'mycelium keys generate NAME' makes one");
+    }
     try {
       PreparedBundle prepared = prepared();
       Path folder = buildDirectory.toPath().resolve("bundle");
@@ -190,7 +201,12 @@ public final class BundleMojo extends AbstractMojo {
           .info(
               "signed by %s: %s, %d bytes of content"
                   .formatted(publisher.id(), target, manifest.contentBytes()));
-    } catch (KitException | VerificationException e) {
+      if (to != null) {
+        KeyId root =
+            new ReleaseFolder(to.toPath()).publish(target, publisher).log().firstKey().id();
+        getLog().info("published to %s, whose readers trust the root %s".formatted(to, root.hex()));
+      }
+    } catch (KitException | VerificationException | SourceException e) {
       throw new MojoFailureException(e.getMessage(), e);
     } catch (IOException e) {
       throw new MojoExecutionException("the bundle can't be written: " + e, e);

@@ -1,5 +1,6 @@
 package io.mycelium.cli.keys;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.NodeId;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
@@ -72,16 +73,21 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
   }
 
   @Command(name = "submit", description = "Submits a fully signed draft to the release log.")
-  public int submit(@Mixin FleetCommand verb, @Parameters(paramLabel = "FILE") Path file) {
+  public int submit(
+      @Mixin FleetCommand verb,
+      @Mixin FolderOption to,
+      @Parameters(paramLabel = "FILE") Path file) {
     StatementDraft draft = Statements.read(file);
     if (!draft.isComplete()) {
       throw new RefusedException(
           "%s needs more signatures: %s"
               .formatted(file, String.join("; ", StatementWords.missing(draft))));
     }
-    return print(
-        SigningOptions.done(
-            verb.output, draft.statement(), Statements.send(verb.fleet, draft.signed())));
+    JsonNode answer =
+        to.folder()
+            .map(folder -> FolderOption.answer(folder.append(draft.signed())))
+            .orElseGet(() -> Statements.send(verb.fleet, draft.signed()));
+    return print(SigningOptions.done(verb.output, draft.statement(), answer));
   }
 
   @Command(
@@ -92,12 +98,13 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
   public int revoke(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
+      @Mixin FolderOption to,
       @Parameters(paramLabel = "KEY", description = "The key's id, or its public key file.")
           String revoked,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     return by.tellAsRoot(
-        verb, keys, () -> new ReleaseStatement.RevokeKey(PublicKeys.id(revoked), reason));
+        verb, to, keys, () -> new ReleaseStatement.RevokeKey(PublicKeys.id(revoked), reason));
   }
 
   @Command(
@@ -158,10 +165,11 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
               description = "How many of these keys must sign (default: unchanged).")
           @Nullable Integer threshold,
       @Mixin DirectorOptions directors,
-      @Mixin WitnessOptions witnesses) {
+      @Mixin WitnessOptions witnesses,
+      @Mixin FolderOption to) {
     try {
       List<PublicKeySet> people = root.stream().map(PublicKeys::read).toList();
-      ReleaseLog log = Statements.keys(verb.fleet);
+      ReleaseLog log = to.logOr(() -> Statements.keys(verb.fleet));
       RootOfTrust now = log.root();
       KeyGroup next = NextGroup.of(THRESHOLD, threshold, now.root().threshold(), people);
       RootOfTrust named =

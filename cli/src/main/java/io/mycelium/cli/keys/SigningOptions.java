@@ -12,6 +12,7 @@ import io.mycelium.cli.statement.StatementWords;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.release.StatementDraft;
+import io.mycelium.distribution.source.ReleaseFolder;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Json;
@@ -72,6 +73,29 @@ public final class SigningOptions {
     return command.print(
         Refusals.ofIllegal(
             () -> tell(command, statement.get(), keys, command.fleet.rootKeyFile())));
+  }
+
+  /** The same, but to the folder if one is named. */
+  public int tellAsRoot(
+      FleetCommand command,
+      FolderOption to,
+      PrivateKeys keys,
+      Supplier<ReleaseStatement> statement) {
+    return to.folder()
+        .map(folder -> tell(command, folder, keys, Refusals.ofIllegal(statement)))
+        .orElseGet(() -> tellAsRoot(command, keys, statement));
+  }
+
+  /** Appends a statement to a folder's log, or writes it to be signed; prints the outcome. */
+  public int tell(
+      FleetCommand command, ReleaseFolder folder, PrivateKeys keys, ReleaseStatement statement) {
+    if (draft != null) {
+      return command.print(
+          drafted(command.output, Statements.draft(folder.requireLog(), statement, draft), draft));
+    }
+    JsonNode answer =
+        FolderOption.answer(folder.append(statement, keys.read(FolderOption.requireKey(key))));
+    return command.print(done(command.output, statement, answer));
   }
 
   /** The keys and the sender of a statement; {@code send} returns the release log's answer. */
@@ -153,7 +177,8 @@ public final class SigningOptions {
                 ? ""
                 : "\nThe node that answered has not applied it yet: "
                     + Objects.toString(facts.waitsFor(), ""))
-            + (policy.isEmpty() ? "" : "\n" + policy));
+            + (policy.isEmpty() ? "" : "\n" + policy)
+            + FolderOption.trustLine(answer));
   }
 
   /** The refusal of a statement, with advice if its one signature could not be enough. */

@@ -10,6 +10,7 @@ import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.cli.image.ImageReleases;
 import io.mycelium.cli.image.ImageSource;
 import io.mycelium.cli.image.RegistryOptions;
+import io.mycelium.cli.keys.FolderOption;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
@@ -25,6 +26,7 @@ import io.mycelium.distribution.extension.Step;
 import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.source.ReleaseFolder;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.client.ApiClient;
@@ -58,6 +60,7 @@ public final class PublishCommand extends FleetCommand {
   private static final int MAX_POLLS = 60;
 
   private final PrivateKeys keys;
+  private @Nullable SigningKey namedKey;
 
   @Parameters(
       paramLabel = "DIR",
@@ -84,6 +87,8 @@ public final class PublishCommand extends FleetCommand {
       description = "Without --key: also takes over a component that other keys have published.")
   private boolean replace;
 
+  @Mixin private final FolderOption to = new FolderOption();
+
   @Mixin private final RegistryOptions registry = new RegistryOptions();
 
   /** Reads private keys through these. */
@@ -93,6 +98,9 @@ public final class PublishCommand extends FleetCommand {
 
   @Override
   public Integer call() {
+    if (to.folder().isPresent()) {
+      var _ = FolderOption.requireKey(key);
+    }
     try {
       if (ProgramFolder.isProgram(folder)) {
         publishProgram();
@@ -110,6 +118,11 @@ public final class PublishCommand extends FleetCommand {
   private void publishProgram() throws IOException {
     ProgramFolder.refuseSecrets(
         folder, fleet.data(), Objects.requireNonNullElse(key, fleet.data()));
+    if (to.isBelow(folder)) {
+      throw new RefusedException(
+          "the folder of --to is inside %s, so each release would contain the earlier ones: name a folder outside it"
+              .formatted(folder));
+    }
     String chosen = platform == null ? null : Platform.require(platform);
     try (ProgramFolder program =
         during(
@@ -134,7 +147,9 @@ public final class PublishCommand extends FleetCommand {
           ProgramFolder.description(folder).getFileName()
               + ", or remove it there to get the next one";
       publish(new Build(bundle, layout, program.fileCount(), versionFile), publisher, log);
-      SandboxNotes.of(fleet).forEach(warning -> note("warning: " + warning));
+      if (to.folder().isEmpty()) {
+        SandboxNotes.of(fleet).forEach(warning -> note("warning: " + warning));
+      }
     }
   }
 
@@ -182,7 +197,9 @@ public final class PublishCommand extends FleetCommand {
           "--platform is for programs; a Maven module names its platform in pom.xml");
     }
     // A fleet that can't be reached is reported before the build.
-    var _ = fleet.client().json(ReleasesApi.LIST_WITNESSES.at());
+    if (to.folder().isEmpty()) {
+      var _ = fleet.client().json(ReleasesApi.LIST_WITNESSES.at());
+    }
     MavenBuild build = new MavenBuild(folder.toAbsolutePath().normalize(), List.of(), this::note);
     Runtime.getRuntime().addShutdownHook(new Thread(build::cancel));
     PreparedBundle bundle = build.run();
@@ -195,6 +212,15 @@ public final class PublishCommand extends FleetCommand {
 
   private ReleaseLog logAbout(Declaration declared, List<ImageSource> images) {
     ComponentId component = declared.component();
+    Optional<ReleaseFolder> target = to.folder();
+    if (target.isPresent()) {
+      if (!images.isEmpty()) {
+        throw new RefusedException(
+            "%s has an image or an environment, which only a fleet can publish: publish it there, and run 'mycelium release export FOLDER'"
+                .formatted(component));
+      }
+      return target.get().log().orElseGet(() -> ReleaseLog.rootedIn(namedKey().publicKeys()));
+    }
     return Statements.about(
         fleet,
         Stream.concat(
@@ -240,7 +266,9 @@ public final class PublishCommand extends FleetCommand {
               .formatted(name));
     }
     JsonNode answer = during("signing", status -> send(bundle, publisher, status));
-    awaitKnown(Answers.facts(answer, AppendedStatementFacts.class).index());
+    if (to.folder().isEmpty()) {
+      awaitKnown(Answers.facts(answer, AppendedStatementFacts.class).index());
+    }
     Answers.editable(answer).put("release", declared.component() + "@" + declared.version());
     String sentence =
         "%s is published%s, with %d %s."
@@ -259,12 +287,11 @@ public final class PublishCommand extends FleetCommand {
     file.toFile().deleteOnExit();
     try {
       var _ = bundle.sign(publisher, file);
-      return ReleaseCommand.publish(
-          fleet,
-          file,
-          new ReleaseCommand.Publisher(file, publisher, null),
-          status,
-          warning -> note("warning: " + warning));
+      var signer = new ReleaseCommand.Publisher(file, publisher, null);
+      Consumer<String> warnings = warning -> note("warning: " + warning);
+      return to.folder()
+          .map(target -> ReleaseCommand.publish(target, file, signer, warnings))
+          .orElseGet(() -> ReleaseCommand.publish(fleet, file, signer, status, warnings));
     } finally {
       Files.deleteIfExists(file);
     }
@@ -277,7 +304,15 @@ public final class PublishCommand extends FleetCommand {
           "a release of %s needs %d signers: use 'bundle create', 'bundle sign' and 'release publish'"
               .formatted(component, signers));
     }
-    return key == null ? delegatedKey(log, component) : keys.read(key);
+    return key == null ? delegatedKey(log, component) : namedKey();
+  }
+
+  /** Reads the key once, since that may ask for its passphrase. */
+  private SigningKey namedKey() {
+    if (namedKey == null) {
+      namedKey = keys.read(Objects.requireNonNull(key));
+    }
+    return namedKey;
   }
 
   private SigningKey delegatedKey(ReleaseLog log, ComponentId component) throws IOException {

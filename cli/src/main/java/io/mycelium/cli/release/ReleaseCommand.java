@@ -11,6 +11,7 @@ import io.mycelium.cli.client.BundleTransfer;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.PublicKeys;
+import io.mycelium.cli.keys.FolderOption;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.PublisherKeys;
 import io.mycelium.cli.keys.SigningOptions;
@@ -26,6 +27,7 @@ import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.source.ReleaseFolder;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.operator.RefusedException;
@@ -34,6 +36,7 @@ import io.mycelium.fleet.routes.ReleasesApi.BundleCopiesFacts;
 import io.mycelium.machine.source.FleetSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +74,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int delegate(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
+      @Mixin FolderOption to,
       @Parameters(paramLabel = "PATTERN") String pattern,
       @Parameters(paramLabel = "PUB") Path publisher,
       @Option(
@@ -83,6 +87,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
           int threshold) {
     return by.tellAsRoot(
         verb,
+        to,
         keys,
         () ->
             new ReleaseStatement.Delegate(
@@ -97,6 +102,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int bound(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
+      @Mixin FolderOption to,
       @Parameters(paramLabel = "PATTERN") String pattern,
       @Parameters(
               paramLabel = "RANGE",
@@ -104,6 +110,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
           String range) {
     return by.tellAsRoot(
         verb,
+        to,
         keys,
         () ->
             new ReleaseStatement.Bound(
@@ -111,7 +118,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
                 // let the bound replace later ones.
                 new NamePattern(pattern),
                 VersionRange.parse(range),
-                Statements.log(verb.fleet).head().lastIndex()));
+                to.logOr(() -> Statements.log(verb.fleet)).head().lastIndex()));
   }
 
   @Command(
@@ -129,9 +136,10 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
 
   @Command(
       name = "publish",
-      description = "Publishes a bundle and copies or uploads it to the fleet.")
+      description = "Publishes a bundle and copies or uploads it to the fleet, or to a folder.")
   int publish(
       @Mixin FleetCommand verb,
+      @Mixin FolderOption to,
       @Parameters(paramLabel = "FILE") Path file,
       @Option(
               names = "--key",
@@ -144,18 +152,17 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
               description = "Yanks this version of the component with the same statement.")
           @Nullable String replaces) {
     Version earlier = replaces == null ? null : Refusals.ofIllegal(() -> Version.parse(replaces));
-    Path key = named != null ? named : usualKey(verb.fleet);
-    SigningKey publisher = keys.read(key);
+    Optional<ReleaseFolder> folder = to.folder();
+    Path key =
+        named == null && folder.isEmpty() ? usualKey(verb.fleet) : FolderOption.requireKey(named);
+    Publisher publisher = new Publisher(key, keys.read(key), earlier);
+    Consumer<String> warnings = warning -> note("warning: " + warning);
+    if (folder.isPresent()) {
+      JsonNode answer = publish(folder.get(), file, publisher, warnings);
+      return print(SigningOptions.done(verb.output, file + " is published.", answer));
+    }
     JsonNode answer =
-        withProgress(
-            "publish: ",
-            status ->
-                publish(
-                    verb.fleet,
-                    file,
-                    new Publisher(key, publisher, earlier),
-                    status,
-                    warning -> note("warning: " + warning)));
+        withProgress("publish: ", status -> publish(verb.fleet, file, publisher, status, warnings));
     int machines = Math.max(1, Answers.facts(answer, BundleCopiesFacts.class).machines());
     String stored = machines == 1 ? "one machine has it" : machines + " machines have it";
     return print(
@@ -206,11 +213,8 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
       Consumer<String> status,
       Consumer<String> warnings) {
     status.accept("checking " + file);
-    try (BundleReader bundle = BundleReader.open(file)) {
-      VerifiedManifest manifest =
-          new SignedBy(publisher.source(), publisher.key().publicKeys()).verified(file, bundle);
-      bundle.verifyContent(manifest);
-      PublishedPins.check(file, bundle, manifest).ifPresent(warnings);
+    try {
+      VerifiedManifest manifest = checked(file, publisher, warnings);
       SignedStatement signed = publisher.sign(fleet, manifest);
       if (fleet.sharedDirectory().isEmpty()) {
         return new BundleTransfer(fleet.client(), status)
@@ -225,6 +229,27 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
     }
   }
 
+  /** The same for a folder. */
+  public static JsonNode publish(
+      ReleaseFolder folder, Path file, Publisher publisher, Consumer<String> warnings) {
+    var _ = checked(file, publisher, warnings);
+    return FolderOption.answer(
+        Refusals.ofIllegal(() -> folder.publish(file, publisher.key(), publisher.replaces())));
+  }
+
+  private static VerifiedManifest checked(
+      Path file, Publisher publisher, Consumer<String> warnings) {
+    try (BundleReader bundle = BundleReader.open(file)) {
+      VerifiedManifest manifest =
+          new SignedBy(publisher.source(), publisher.key().publicKeys()).verified(file, bundle);
+      bundle.verifyContent(manifest);
+      PublishedPins.check(file, bundle, manifest).ifPresent(warnings);
+      return manifest;
+    } catch (IOException e) {
+      throw Refusals.cannotBe("published", file, e);
+    }
+  }
+
   @Command(
       name = "yank",
       description =
@@ -233,12 +258,17 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int yank(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
+      @Mixin FolderOption to,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     return withdraw(
-        verb, by, component, id -> new ReleaseStatement.Yank(id, Version.parse(version), reason));
+        verb,
+        by,
+        to,
+        component,
+        id -> new ReleaseStatement.Yank(id, Version.parse(version), reason));
   }
 
   @Command(
@@ -247,20 +277,30 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int revoke(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
+      @Mixin FolderOption to,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     return withdraw(
-        verb, by, component, id -> new ReleaseStatement.Revoke(id, Version.parse(version), reason));
+        verb,
+        by,
+        to,
+        component,
+        id -> new ReleaseStatement.Revoke(id, Version.parse(version), reason));
   }
 
   private int withdraw(
       FleetCommand verb,
       SigningOptions by,
+      FolderOption to,
       String component,
       Function<ComponentId, ReleaseStatement> statement) {
     ComponentId id = Refusals.ofIllegal(() -> new ComponentId(component));
+    Optional<ReleaseFolder> folder = to.folder();
+    if (folder.isPresent()) {
+      return by.tell(verb, folder.get(), keys, Refusals.ofIllegal(() -> statement.apply(id)));
+    }
     print(Refusals.ofIllegal(() -> by.tellAsPublisher(verb, statement.apply(id), keys, id)));
     if (!by.isDraft()) {
       AffectedServices.of(verb.fleet, id)

@@ -16,8 +16,8 @@ import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.BundleTarget;
 import io.mycelium.distribution.source.DirectorySource;
-import io.mycelium.distribution.source.DirectoryTarget;
 import io.mycelium.distribution.source.MavenCoordinates;
+import io.mycelium.distribution.source.ReleaseFolder;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
 import io.mycelium.distribution.source.StatementFile;
@@ -30,9 +30,9 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ReleasesApi.PreheatBody;
 import io.mycelium.fleet.routes.ReleasesApi.PreheatFacts;
+import io.mycelium.machine.source.FleetSource;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +92,8 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
 
   @Command(
       name = "export",
-      description = "Writes the release log and the bundles to a folder for offline transfer.")
+      description =
+          "Writes the release log and the bundles to a folder, for offline transfer or for hosts.")
   public int export(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "FOLDER") Path folder,
@@ -107,13 +108,11 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
               FleetReleases.usable(log, chosen(components)).stream()
                   .filter(release -> releases.has(release, missing::add))
                   .toList();
-          try (DirectoryTarget target = new DirectoryTarget(folder)) {
-            Files.createDirectories(folder);
-            releases.copyTo(target, chosen);
-            StatementFile.write(log, folder.resolve(StatementFile.NAME));
-          } catch (IOException e) {
-            throw new RefusedException("%s can't be written: %s".formatted(folder, e), e);
-          }
+          // A fleet's own source has its bundles already, under other names.
+          FleetSource source = new FleetSource(folder);
+          List<Release> absent =
+              chosen.stream().filter(is -> !source.has(is.publication().root())).toList();
+          new ReleaseFolder(folder).export(log, target -> releases.copyTo(target, absent));
           return Map.of(
               "to",
               folder.toString(),

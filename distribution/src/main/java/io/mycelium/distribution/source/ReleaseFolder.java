@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -100,10 +101,9 @@ public final class ReleaseFolder {
           Appended after = accepted(before, statement, key);
           if (stored.isEmpty()) {
             // INVARIANT: bundles without a log are never left by a killed writer.
-            write(before);
+            write(before, () -> {});
           }
           new DirectoryTarget(folder).put(ContentLayout.of(verified.manifest()), bundle);
-          DurableFile.force(folder);
           return written(after);
         });
   }
@@ -125,12 +125,15 @@ public final class ReleaseFolder {
     return locked(() -> written(accepted(requireLog(), statement)));
   }
 
-  /** Stores a fleet's log, which must extend the one that is here. Its bundles are put first. */
-  public void export(ReleaseLog log) {
+  /**
+   * Stores a fleet's log, which must extend the one that is here.
+   *
+   * @param bundles puts the log's bundles; not called if the log is refused
+   */
+  public void export(ReleaseLog log, Consumer<BundleTarget> bundles) {
     locked(
         () -> {
-          DurableFile.force(folder);
-          write(log);
+          write(log, () -> bundles.accept(new DirectoryTarget(folder)));
           return log;
         });
   }
@@ -176,12 +179,12 @@ public final class ReleaseFolder {
 
   private Appended written(Appended appended) throws IOException {
     if (appended.fresh()) {
-      write(appended.log());
+      write(appended.log(), () -> {});
     }
     return appended;
   }
 
-  private void write(ReleaseLog log) throws IOException {
+  private void write(ReleaseLog log, Runnable beforeItAppears) throws IOException {
     AtomicFile.replaceShared(
         logFile,
         draft -> {
@@ -193,6 +196,9 @@ public final class ReleaseFolder {
                 "%s has statements that this log lacks: name another folder, or delete that file if nobody needs them"
                     .formatted(logFile));
           }
+          beforeItAppears.run();
+          // The bundles are on disk before the log that names them.
+          DurableFile.force(folder);
         });
     DurableFile.force(folder);
   }

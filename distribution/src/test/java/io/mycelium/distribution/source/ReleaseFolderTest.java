@@ -5,6 +5,7 @@ import static io.mycelium.distribution.trust.TestKeys.ROOT;
 import static io.mycelium.distribution.trust.TestKeys.STRANGER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
@@ -159,8 +160,9 @@ final class ReleaseFolderTest {
     ReleaseLog older = folder().publish(bundle("1.0.0", "one", PUBLISHER), PUBLISHER).log();
     ReleaseLog newer = folder().publish(bundle("2.0.0", "two", PUBLISHER), PUBLISHER).log();
 
-    assertThatThrownBy(() -> folder().export(older)).hasMessageContaining("this log lacks");
-    folder().export(newer);
+    assertThatThrownBy(() -> folder().export(older, _ -> fail("a bundle may be overwritten")))
+        .hasMessageContaining("this log lacks");
+    folder().export(newer, _ -> {});
 
     assertThat(read(PUBLISHER).head()).isEqualTo(newer.head());
   }
