@@ -30,10 +30,11 @@ final class SecretParts {
       Pattern.compile("https?://[^/\\s]++(?=[^\\s\"']*?[\\w-]{12})(/[^\\s\"']++)");
 
   /**
-   * A comment, a heading, the marker of a key, punctuation, or a field of JSON without a string.
+   * A comment, a heading, an item of a list, the marker of a key, punctuation, or a field of JSON
+   * without a string.
    */
   private static final Pattern STRUCTURE =
-      Pattern.compile("\\s*+([#;\\[].*|-----.*|.*[:{\\[]|\\W*|\"[^\"]*\"\\s*:[^\"]*)\\s*");
+      Pattern.compile("\\s*+([#;\\[].*|- .*|-----.*|.*[:{\\[]|\\W*|\"[^\"]*\"\\s*:[^\"]*)\\s*");
 
   /** Wider than the names of {@link Credentials}, since the whole file is known to be secret. */
   private static final Pattern SECRET_NAME =
@@ -73,7 +74,9 @@ final class SecretParts {
     // Padded Base64 reads like a setting without a value.
     return parts(line).anyMatch(part -> !part.text().matches("=*"))
         || (!Credentials.looksGenerated(line)
-            && (STRUCTURE.matcher(line).matches() || line.matches("[A-Z_]+=")));
+            && (line.strip().length() < MIN_PART_BYTES
+                || STRUCTURE.matcher(line).matches()
+                || line.matches("[A-Z_]+=")));
   }
 
   private static Stream<Part> parts(String line) {

@@ -44,6 +44,7 @@ final class StdoutFileTest {
                 ENV,
                 JSON,
                 "NAME=whole",
+                "packages:\n  - guest-agent\nrun: |\n  done",
                 "first phrase\nsecond phrase",
                 "b25lIGtleQ==\nbWFkZXVwMQ==")
             .map(value -> value.getBytes(UTF_8))
@@ -64,6 +65,7 @@ final class StdoutFileTest {
         "small-4o-mini",
         "https://api.example/v1/notifications",
         "service_account",
+        "my-guest-agent is done",
         "https://login.example/token"
       })
   void ordinaryValue_ofASecretFile_mayBeInAResult(String printed) throws IOException {
