@@ -60,6 +60,11 @@ final class SecretForms {
     return ofAll(SecretParts.credentials(new String(value, ISO_8859_1)));
   }
 
+  /** The same without the values within a line. */
+  static Stream<byte[]> ofWhole(byte[] value) {
+    return ofAll(Stream.of(new String(value, ISO_8859_1)));
+  }
+
   private static Stream<byte[]> ofAll(Stream<String> values) {
     return values
         .flatMap(SecretForms::ofValue)

@@ -85,6 +85,16 @@ public final class SecretMask {
     return new SecretMask(salt, pieces);
   }
 
+  /** The mask of these values as they are, and not of the parts within them. */
+  public static SecretMask ofWhole(Collection<byte[]> values) {
+    long salt = new SecureRandom().nextLong();
+    return new SecretMask(
+        salt,
+        pieces(values.stream().flatMap(SecretForms::ofWhole), salt)
+            .distinct()
+            .collect(Collectors.toMap(piece -> piece, _ -> true)));
+  }
+
   /**
    * The mask without the harmless parts of the values, such as {@code localhost} in a file of
    * settings. Masking those costs nothing, but refusing a text for them would.

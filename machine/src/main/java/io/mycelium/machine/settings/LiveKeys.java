@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 
 /** The keys that can change while a node runs, and the checks of their values. */
 public final class LiveKeys {
+  /** The key that lists the arguments which are not searched for secrets. */
+  public static final String PUBLIC_ARGUMENTS = "tasks.public-arguments";
+
   private static final String LABELS = "labels.";
   private static final String CAPABILITIES = "capabilities";
 
@@ -43,13 +46,19 @@ public final class LiveKeys {
           "tasks.erasable",
           "tasks.lost-after",
           "tasks.max-waiting",
-          "tasks.max-waiting-input");
+          "tasks.max-waiting-input",
+          PUBLIC_ARGUMENTS);
 
   private LiveKeys() {}
 
   /** Whether new tasks are erasable. */
   public static boolean erasesTasks(Config settings) {
     return settings.getBoolean("mycelium.tasks.erasable");
+  }
+
+  /** The names of the arguments that may look like secrets. */
+  public static Set<String> publicArguments(Config settings) {
+    return Set.copyOf(List.of(settings.getString("mycelium." + PUBLIC_ARGUMENTS).split("[,\\s]+")));
   }
 
   /** The settings with one value of the node replaced; refuses a wrong key or value. */

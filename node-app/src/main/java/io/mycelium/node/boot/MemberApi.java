@@ -6,6 +6,7 @@ import io.mycelium.audit.proof.SealLog;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.machine.journal.RestoreHold;
+import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.PolicyGate;
@@ -51,6 +52,7 @@ import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.proof.SharedTree;
 import io.mycelium.node.rotation.KeyWiring;
 import io.mycelium.node.rotation.NodeAuthority;
+import io.mycelium.node.secret.ArgumentGuard;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.security.SecurityWiring;
 import io.mycelium.node.setting.FleetSettingStore;
@@ -175,6 +177,9 @@ final class MemberApi implements AutoCloseable {
     routes.add(security.componentRoute());
     List<Route> all =
         Stream.concat(ofMachine.stream(), StartGate.over(routes, started).stream()).toList();
+    ArgumentGuard guard =
+        new ArgumentGuard(
+            features.ports.secrets(), context.live().reading(LiveKeys::publicArguments));
     return ApiWiring.start(
         listeners,
         context.self().keptPort(),
@@ -183,7 +188,7 @@ final class MemberApi implements AutoCloseable {
             SealedHints.over(
                 new ComponentScope(
                         fleet.queries()::describe, this::runsSteps, agent.files().fleet()::read)
-                    .over(RecordedRoutes.over(all, security::record)),
+                    .over(guard.over(RecordedRoutes.over(all, security::record))),
                 () -> SealLog.sealedIndex(context.journal()) > 0)),
         security::refused);
   }

@@ -41,6 +41,7 @@ public final class FleetSecrets implements SecretControl {
   private final SecretKeys keys;
   private final SecureRandom random;
   private final Runnable checkJournal;
+  private final StoredCredentials credentials;
   private final SecretVersions versions = new SecretVersions();
 
   /** The key that each secret needs, as far as the watch has told. */
@@ -64,6 +65,7 @@ public final class FleetSecrets implements SecretControl {
     this.active = active;
     this.keys = keys;
     this.random = random;
+    this.credentials = new StoredCredentials(keys);
   }
 
   /**
@@ -75,6 +77,7 @@ public final class FleetSecrets implements SecretControl {
         .watch(
             "",
             entry -> {
+              credentials.heard(entry);
               if (entry.deleted()) {
                 needed.remove(entry.key());
                 versions.removed(component(entry), name(entry), entry.version());
@@ -191,6 +194,10 @@ public final class FleetSecrets implements SecretControl {
         .toList();
   }
 
+  StoredCredentials credentials() {
+    return credentials;
+  }
+
   /** The keys that the secrets need, as far as the watch has told. */
   Set<Digest> neededKeys() {
     return Set.copyOf(needed.values());
@@ -274,7 +281,7 @@ public final class FleetSecrets implements SecretControl {
         entry.key(), new SecretFacts(component(entry).value(), name(entry), entry.version()));
   }
 
-  private static ComponentId component(KeyValueStore.Entry entry) {
+  static ComponentId component(KeyValueStore.Entry entry) {
     return new ComponentId(entry.key().substring(0, entry.key().indexOf('/')));
   }
 

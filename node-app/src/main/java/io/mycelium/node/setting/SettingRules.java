@@ -7,6 +7,7 @@ import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.operator.Spelling;
 import io.mycelium.fleet.routes.SettingsApi;
 import io.mycelium.runtime.HeldConfiguration;
+import io.mycelium.runtime.mask.Credentials;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,6 @@ public final class SettingRules {
   public static final int MAX_CHARACTERS = 256 * 1024;
 
   private static final Pattern KEY = Pattern.compile("([\\w.-]+:)?[\\w./-]+");
-  private static final Pattern SECRET =
-      Pattern.compile(
-          "(?i).*(passw(or)?d|passphrase|credentials?|secret|token|(access|api|private|secret)[_.-]?key)");
-
-  private static final Pattern LOGIN_IN_URL = Pattern.compile("://[^/@:]*:[^/@]*@");
 
   /** A longer time would overflow a count of nanoseconds. */
   private static final Duration MAX_DURATION = Duration.ofDays(36_500);
@@ -65,8 +61,7 @@ public final class SettingRules {
   /** Checks one of these settings, together with those that each of its nodes has too. */
   static void check(SettingId id, Map<SettingId, String> all, EffectiveSettings base) {
     if (!id.component().isEmpty()
-        && (SECRET.matcher(id.name()).matches()
-            || LOGIN_IN_URL.matcher(all.getOrDefault(id, "")).find())) {
+        && (Credentials.isName(id.name()) || Credentials.hasLogin(all.getOrDefault(id, "")))) {
       throw new IllegalArgumentException(
           "'%s' looks like a secret, and live settings stay in the event log for ever; set it in mycelium.conf, or with 'mycelium secret set' if the component reads secrets"
               .formatted(id.key()));

@@ -1,0 +1,125 @@
+package io.mycelium.node.secret;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.FleetFileApi;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.node.api.http.Route;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Refuses the requests that would store a secret as an input or a live setting. It stands before
+ * the routes, so that it holds for every client, and work that is stored already goes on.
+ *
+ * @param publicNames the arguments that may have any value
+ */
+public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNames) {
+  private static final String INPUT = "input";
+
+  /** The same routes behind the check. */
+  public List<Route> over(List<Route> routes) {
+    return routes.stream()
+        .map(
+            route ->
+                Optional.ofNullable(route.operation())
+                    .flatMap(this::checkOf)
+                    .map(check -> guarded(route, check))
+                    .orElse(route))
+        .toList();
+  }
+
+  private static Route guarded(Route route, Consumer<JsonNode> check) {
+    return route.with(
+        request -> {
+          check.accept(Json.readObject(request.body(), "the body"));
+          return route.handler().handle(request);
+        });
+  }
+
+  private Optional<Consumer<JsonNode>> checkOf(Operation<?, ?> operation) {
+    if (operation.equals(SettingsApi.CHANGE_SETTING)) {
+      return Optional.of(body -> checkSetting(body.path("key").asText(), body.path("value")));
+    }
+    if (operation.equals(FleetFileApi.APPLY_FLEET) || operation.equals(FleetFileApi.DIFF_FLEET)) {
+      return Optional.of(this::checkFile);
+    }
+    boolean takesWork =
+        List.of(TasksApi.SUBMIT_TASK, TasksApi.SUBMIT_TASKS, JobsApi.STORE_ITEMS)
+                .contains(operation)
+            || operation.addedKind().filter(ResourceKind::isWork).isPresent();
+    return takesWork ? Optional.of(this::checkWork) : Optional.empty();
+  }
+
+  private void checkWork(JsonNode body) {
+    body.path("tasks").forEach(this::checkWork);
+    JsonNode task = body.has("task") ? body.path("task") : body;
+    String component =
+        NetworkTask.COMPONENT_OF_KIND.getOrDefault(
+            task.path("kind").asText(), task.path("component").asText());
+    Stream.concat(Stream.of(task), body.path("items").valueStream())
+        .forEach(work -> checkInput(component, work.path("input-json"), work.path(INPUT)));
+  }
+
+  private void checkFile(JsonNode file) {
+    for (JsonNode section : file) {
+      for (JsonNode entry : section) {
+        checkInput(entry.path("component").asText(), entry.path(INPUT), entry.path("input-base64"));
+      }
+    }
+    for (JsonNode scope : file.path("settings")) {
+      scope.forEachEntry(this::checkSetting);
+    }
+  }
+
+  private void checkSetting(String key, JsonNode value) {
+    int colon = key.indexOf(':');
+    if (colon > 0) {
+      check(key.substring(0, colon), key.substring(colon + 1), value);
+    }
+  }
+
+  private void checkInput(String component, JsonNode json, JsonNode base64) {
+    check(component, INPUT, json.isTextual() ? parsed(json.asText()) : json);
+    if (base64.isTextual()) {
+      try {
+        check(component, INPUT, parsed(new String(base64.binaryValue(), UTF_8)));
+      } catch (IOException _) {
+        // The route refuses a field that is not Base64.
+      }
+    }
+  }
+
+  private static JsonNode parsed(String input) {
+    try {
+      return Json.MAPPER.readTree(input);
+    } catch (JsonProcessingException notJson) {
+      return TextNode.valueOf(input);
+    }
+  }
+
+  private void check(String component, String name, JsonNode value) {
+    new SecretArguments(publicNames.get(), text -> secrets.credentials().areIn(component, text))
+        .refusal(name, value)
+        .ifPresent(
+            refusal -> {
+              throw new ApiException(ApiError.INVALID, refusal);
+            });
+  }
+}

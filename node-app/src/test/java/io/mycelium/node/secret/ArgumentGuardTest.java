@@ -1,0 +1,171 @@
+package io.mycelium.node.secret;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.bundle.OperationArguments;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.routes.FleetFileApi;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.SchedulesApi;
+import io.mycelium.fleet.routes.ServicesApi;
+import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.node.api.http.ApiRequest;
+import io.mycelium.node.api.http.ApiResponse;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.context.MemoryStore;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ArgumentGuardTest {
+  private static final Principal OLGA = new Principal("olga", Role.OPERATOR);
+
+  private final Set<String> publicNames = new HashSet<>();
+  private final MemoryStore store = new MemoryStore();
+  private FleetSecrets secrets;
+
+  @BeforeEach
+  void storeSecrets(@TempDir Path folder) {
+    MemoryStore active = new MemoryStore();
+    secrets =
+        new FleetSecrets(
+            _ -> store,
+            new ActiveKey(_ -> active),
+            new SecretKeys(folder.resolve("keys"), _ -> Stream.empty()),
+            new SecureRandom(),
+            () -> {});
+    Map.of(
+            "app/env", "HOST=localhost\nDB_PASSWORD=correct-horse",
+            "app/pin", "5432",
+            "other/user", "analytics",
+            "other/key", "live_4eC39HqLyjWDarjt")
+        .forEach(
+            (path, value) -> {
+              String[] parts = path.split("/", -1);
+              secrets.set(new ComponentId(parts[0]), parts[1], value.getBytes(UTF_8), OLGA);
+            });
+    secrets.watch(Runnable::run);
+  }
+
+  /** The refusal of a body, which has single quotes for double ones; empty if it is accepted. */
+  private String refusal(Operation<?, ?> operation, String body) {
+    Route route = Route.responding(operation, _ -> ApiResponse.ok(""));
+    byte[] json = body.replace('\'', '"').getBytes(UTF_8);
+    try {
+      new ArgumentGuard(secrets, () -> publicNames)
+          .over(List.of(route))
+          .getFirst()
+          .handler()
+          .handle(new ApiRequest(Map.of(), Map.of(), json, false, OLGA));
+      return "";
+    } catch (ApiException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  private String run(String argument) {
+    byte[] input = OperationArguments.input(Optional.empty(), List.of(argument));
+    return refusal(
+        TasksApi.SUBMIT_TASK,
+        "{'component':'app','input':'%s'}".formatted(Base64.getEncoder().encodeToString(input)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "token=made-up-token",
+        "GITHUB_TOKEN=abc123",
+        "db.password=swordfish",
+        "password=123456",
+        "apiKey=madeup",
+        "client-secret=madeUp1357",
+        "db:={\"all\":[{\"password\":\"swordfish\"}]}",
+        "url=https://ada:swordfish@db.example/",
+        "url=https://a.example/?page=1&token=madeUp1357",
+        "text=steps:\n  a:\n    with: {token: madeUp1357}",
+        "word=correct-horse",
+        "header=Bearer live_4eC39HqLyjWDarjt"
+      })
+  void secret_isRefused_withoutBeingQuoted(String argument) {
+    assertThat(run(argument))
+        .contains("mycelium secret set", "tasks.public-arguments")
+        .doesNotContain(argument.substring(argument.length() - 6));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "max-tokens=100",
+        "key=sample",
+        "tokenizer=gpt2-large",
+        "token=1234567",
+        "token=international",
+        "eos_token=<|endoftext|>",
+        "nextPageToken=Cg8a41xQ7",
+        "secret=db-password",
+        "password-file=db",
+        "password=/run/secrets/db",
+        "password=",
+        "ask-password=false",
+        "credentials=account2.json",
+        "url=https://ada@db.example:5432/a@b",
+        "code=token = read_base64token(); password: required",
+        "host=localhost",
+        "dataset=analytics"
+      })
+  void ordinaryArgument_isAccepted(String argument) {
+    assertThat(run(argument)).isEmpty();
+  }
+
+  @Test
+  void everyRequestWithAnInputOrASetting_isChecked() {
+    String input = "'input-json':{'word':'correct-horse'}";
+    String task = "{'component':'app',%s}".formatted(input);
+    assertThat(
+            List.of(
+                refusal(TasksApi.SUBMIT_TASKS, "{'tasks':[{},%s]}".formatted(task)),
+                refusal(TasksApi.ADD_RESIDENT, task),
+                refusal(ServicesApi.ADD_SERVICE, task),
+                refusal(SchedulesApi.ADD_SCHEDULE, "{'task':%s}".formatted(task)),
+                refusal(
+                    JobsApi.SUBMIT_JOB,
+                    "{'task':{'component':'app'},'items':[{%s}]}".formatted(input)),
+                refusal(
+                    JobsApi.STORE_ITEMS,
+                    "{'items':[{'input-json':{'word':'live_4eC39HqLyjWDarjt'}}]}"),
+                refusal(
+                    FleetFileApi.APPLY_FLEET,
+                    "{'schedules':{'a':%s}}".formatted(task.replace("-json", ""))),
+                refusal(
+                    FleetFileApi.DIFF_FLEET, "{'settings':{'all':{'app:word':'correct-horse'}}}"),
+                refusal(SettingsApi.CHANGE_SETTING, "{'key':'app:word','value':'correct-horse'}")))
+        .allMatch(refusal -> refusal.startsWith("'word' has the value of a stored secret"));
+  }
+
+  @Test
+  void publicName_isAccepted_andSoIsTheValueOfAReplacedSecret() {
+    publicNames.add("token");
+    assertThat(run("token=madeUp1357") + run("url=/?token=madeUp1357")).isEmpty();
+
+    secrets.set(new ComponentId("app"), "env", "another".getBytes(UTF_8), OLGA);
+    secrets.watch(Runnable::run);
+    assertThat(run("word=correct-horse")).isEmpty();
+  }
+}
