@@ -98,9 +98,9 @@ class HarnessContextTest {
 
   @Test
   void secret_thatChanges_isToldAndRead() {
-    assertThat(node.run("secret", named("password"))).isEqualTo("first");
+    assertThat(node.run("secret", named("password"))).isEqualTo("tsrif");
     node.secrets().set("password", "second".getBytes(UTF_8));
-    await().until(() -> node.run("received", "").contains("password=second"));
+    await().until(() -> node.run("received", "").contains("password=dnoces"));
     node.secrets().remove("password");
     await().until(() -> node.run("received", "").contains("password=none"));
     assertThat(node.submit("secret", named("../x")).failure()).contains("secret name '../x'");

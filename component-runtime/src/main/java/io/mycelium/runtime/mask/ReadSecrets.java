@@ -32,7 +32,7 @@ public final class ReadSecrets {
   /** The runtime cuts texts to several limits, of which this is the lowest. */
   private static final int MIN_CUT_LENGTH = 200;
 
-  private record Known(SecretMask mask, List<String> texts) {}
+  private record Known(SecretMask mask, SecretMask credentials, List<String> texts) {}
 
   private record Port(SecretPort source, ReadSecrets secrets) implements SecretPort {
     @Override
@@ -107,15 +107,22 @@ public final class ReadSecrets {
   }
 
   private synchronized Known renew() {
+    SecretMask mask = SecretMask.of(values.keySet().stream().map(ByteBuffer::array).toList());
     Known current =
         new Known(
-            SecretMask.of(values.keySet().stream().map(ByteBuffer::array).toList()),
+            mask,
+            mask.ofCredentials(),
             values.values().stream()
                 .flatMap(String::lines)
                 .flatMap(line -> Stream.concat(Stream.of(line.strip()), SecretParts.of(line)))
                 .toList());
     known = current;
     return current;
+  }
+
+  /** Whether a result has a credential. Viewers can read it, and a masked one would be wrong. */
+  public boolean areIn(byte[] result) {
+    return known().credentials().isIn(result);
   }
 
   /** The text without the secrets, also if it was cut within one. */

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ContextEndToEnd {
   private static final String PASSWORD = "correct horse";
+  private static final String BACKWARDS = "esroh tcerroc";
 
   @RegisterExtension
   static final FleetExtension FLEET =
@@ -222,11 +223,13 @@ final class ContextEndToEnd {
         .contains("sample/password")
         .doesNotContain(PASSWORD);
     for (FleetNode node : List.of(one, two)) {
-      await("the change", () -> run(node, "received").contains("password=" + PASSWORD));
+      await("the change", () -> run(node, "received").contains("password=" + BACKWARDS));
       assertThat(run(node, "secret", "name=old")).isEqualTo("none");
     }
     assertThat(one.directory().resolve("secrets.keys"))
         .hasSameBinaryContentAs(two.directory().resolve("secrets.keys"));
+    assertThat(verbs.refused("run", "sample", "secret", "name=" + PASSWORD))
+        .contains("'name' has the value of a stored secret");
   }
 
   @Test
@@ -280,6 +283,6 @@ final class ContextEndToEnd {
     verbs.done("journal", "end-hold");
     fleet.up();
 
-    assertThat(run(one, "secret", "name=kept")).isEqualTo(PASSWORD);
+    assertThat(run(one, "secret", "name=kept")).isEqualTo(BACKWARDS);
   }
 }

@@ -229,7 +229,7 @@ final class WorkersEndToEnd {
     Waiting.awaitTrue(
         "the change of a secret",
         Waiting.LIMIT,
-        () -> sample(one().name(), "received").contains("pin=1234"));
+        () -> sample(one().name(), "received").contains("pin=4321"));
     assertThat(verbs.refused("run", "sample", "listen", "--on", one().name()))
         .contains("a worker opens no port");
     assertThat(verbs.done("cache", "list", "--node", one().name())).contains("sample");

@@ -5,6 +5,7 @@ import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
@@ -88,6 +89,13 @@ record RuntimeTasks(
 
   private TaskOutcome checked(TaskOutcome outcome, Supplier<Optional<String>> conflicts) {
     return switch (outcome) {
+      // The attempt of a program has checked its output against its own secrets.
+      case TaskOutcome.Succeeded(byte[] result)
+          when !settings.isProgram() && secrets.areIn(result) ->
+          new TaskOutcome.Failed(
+              FailureCode.marked(
+                  "invalid-result",
+                  "the result has a secret or a part of one, and every viewer could read it: leave it out, or write it to an output file if others may read the value"));
       case TaskOutcome.Succeeded _ -> conflicts.get().map(this::failed).orElse(outcome);
       case TaskOutcome.Failed(String reason) -> failed(reason);
       case TaskOutcome.Cancelled _ -> outcome;

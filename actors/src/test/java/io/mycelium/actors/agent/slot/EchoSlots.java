@@ -81,6 +81,7 @@ abstract class EchoSlots {
             String secret = new String(context.secrets().read("token").get());
             context.services().offer(Told.class, () -> { throw new Error("bad " + secret); });
           }
+          if (task.operation().equals("return")) return context.secrets().read("token").get();
           if (task.operation().equals("wait")) Thread.currentThread().join();
           return task.input();
         }

@@ -180,6 +180,10 @@ class RuntimeSlotsTest extends EchoSlots {
       assertThat(ending.texts)
           .containsOnly("task ***", ".".repeat(4090) + "***", "at ***", "{\"key\":\"***\"}");
       assertThat(logged).contains("own ***", "event ***");
+      assertThat(run(slot, "return"))
+          .startsWith("failed: [invalid-result] the result has a secret")
+          .doesNotContain("made-up");
+      assertThat(run(slot, "echo")).isEqualTo("succeeded: hello");
       slot.unload(Duration.ofSeconds(30)).toCompletableFuture().get(60, TimeUnit.SECONDS);
     } finally {
       calls.shutdownNow();
