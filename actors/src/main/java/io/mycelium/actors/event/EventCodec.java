@@ -94,8 +94,8 @@ public final class EventCodec<E> {
               .formatted(event.getClass().getName(), root.getName()));
     }
     int version =
-        event instanceof Extensible fields
-            ? fields.version(form.baseVersion(), form.version())
+        event instanceof Extensible fields && !fields.usesAddedFields()
+            ? form.baseVersion()
             : form.version();
     try {
       return new Payload(form.name(), version, form.writer().writeValueAsBytes(event));

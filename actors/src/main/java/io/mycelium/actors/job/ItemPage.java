@@ -1,7 +1,6 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     names one set of keys
  */
 @EventType(name = "job.item-page", version = 2, baseVersion = 1)
-public record ItemPage(List<Item> items, @Added @Nullable String encryption) implements Extensible {
+public record ItemPage(List<Item> items, @Added @Nullable String encryption) {
   /** Copies the list. */
   public ItemPage {
     items = List.copyOf(items);
@@ -26,11 +25,6 @@ public record ItemPage(List<Item> items, @Added @Nullable String encryption) imp
   /** A page with plain inputs. */
   public ItemPage(List<Item> items) {
     this(items, null);
-  }
-
-  @Override
-  public boolean usesAddedFields() {
-    return encryption != null;
   }
 
   /**

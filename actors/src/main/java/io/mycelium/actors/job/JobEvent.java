@@ -14,12 +14,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface JobEvent {
   /** The job exists, and its first items are open. */
   @EventType(name = "job.submitted", version = 2, baseVersion = 1, openness = Openness.OPENED)
-  record Submitted(JobPlan plan, Submitter by, Instant time) implements JobEvent, Extensible {
-    @Override
-    public boolean usesAddedFields() {
-      return plan.usesAdditions();
-    }
-  }
+  record Submitted(JobPlan plan, Submitter by, Instant time) implements JobEvent {}
 
   /**
    * Open items have ended, and the next ones take their places.
@@ -33,15 +28,10 @@ public sealed interface JobEvent {
       List<Failure> failed,
       @Added @Nullable Integer reused,
       @Added @Nullable List<Step> steps)
-      implements JobEvent, Extensible {
+      implements JobEvent {
     /** Ends without reuse. */
     public ItemsEnded(List<Integer> succeeded, List<Failure> failed) {
       this(succeeded, failed, null, null);
-    }
-
-    @Override
-    public boolean usesAddedFields() {
-      return reused != null || steps != null;
     }
   }
 
@@ -78,6 +68,7 @@ public sealed interface JobEvent {
           : baseline != null ? plan.with(plan.template().withBaseline(baseline)) : plan;
     }
 
+    // COMPAT(0.6): 0.4.0 reads only the base version.
     @Override
     public boolean usesAddedFields() {
       return baseline != null || recipe != null;

@@ -3,7 +3,6 @@ package io.mycelium.actors.job;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.distribution.Digest;
 import java.time.Instant;
 import java.util.List;
@@ -72,19 +71,6 @@ public record JobPlan(
   /** Whether the number of open items follows the fleet's processors. */
   public boolean followsFleet() {
     return parallel == 0;
-  }
-
-  /** Whether a node of version 0.2.0 would misread the plan. */
-  public boolean usesAdditions() {
-    Scheduling options = template.work().options();
-    return webhook != null
-        || followsFleet()
-        || isErasable()
-        || uploadUntil != null
-        || batch() > 1
-        || options.afterJob() != null
-        || options.reuse() != null
-        || options.baseline() != null;
   }
 
   /** The number of items. */

@@ -1,7 +1,6 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.runtime.event.EventType;
 import io.mycelium.runtime.event.Folding;
 import java.util.Collections;
@@ -28,7 +27,7 @@ public record JobState(
     JobItems items,
     List<JobEvent.Failure> failures,
     @Added @Nullable Integer width)
-    implements Folding<JobEvent, JobState>, Extensible {
+    implements Folding<JobEvent, JobState> {
   /** Before the first event. */
   public static final JobState EMPTY =
       new JobState(null, null, null, JobItems.NONE, List.of(), null);
@@ -100,11 +99,6 @@ public record JobState(
     return plan().followsFleet()
         ? Objects.requireNonNullElse(width, plan().minWidth())
         : plan().parallel();
-  }
-
-  @Override
-  public boolean usesAddedFields() {
-    return submitted != null && submitted.usesAddedFields();
   }
 
   /** The plan of a job that exists. */

@@ -3,7 +3,6 @@ package io.mycelium.actors.keyvalue;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.api.NodeId;
 import io.mycelium.runtime.event.EventType;
 import io.mycelium.runtime.event.Folding;
@@ -30,7 +29,7 @@ public record KeyValueState(
     List<KeyValueWriter> writers,
     List<KeyValueWriter> refused,
     @Added @Nullable ForgottenKeys forgotten)
-    implements Folding<KeyValueEvent, KeyValueState>, Extensible {
+    implements Folding<KeyValueEvent, KeyValueState> {
   /** Before the first change. */
   public static final KeyValueState EMPTY =
       new KeyValueState(0, List.of(), List.of(), List.of(), null);
@@ -50,11 +49,6 @@ public record KeyValueState(
     entries = List.copyOf(entries);
     writers = List.copyOf(writers);
     refused = List.copyOf(refused);
-  }
-
-  @Override
-  public boolean usesAddedFields() {
-    return forgotten != null;
   }
 
   @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param evidence the nodes' observations, oldest first
  * @param witnesses the latest observation of each signing node, against replays; newest last
  */
-@EventType(name = "release.state", version = 6)
+@EventType(name = "release.state", version = 6, replayedUpTo = 5)
 public record ReleaseState(
     UpdateRules rules,
     @Nullable Rollout rollout,
@@ -43,13 +43,7 @@ public record ReleaseState(
       new ReleaseState(UpdateRules.NONE, null, List.of(), List.of());
 
   /** The codec of snapshots. */
-  public static final EventCodec<ReleaseState> STORED =
-      EventCodec.of(ReleaseState.class)
-          .withUpcast("release.state", 1, ReleaseForms::fromFirstState)
-          .withUpcast("release.state", 2, ReleaseForms::fromSecondState)
-          .withUpcast("release.state", 3, ReleaseForms::fromThirdState)
-          .withUpcast("release.state", 4, ReleaseForms::fromFourthState)
-          .withUpcast("release.state", 5, ReleaseForms::fromFifthState);
+  public static final EventCodec<ReleaseState> STORED = EventCodec.of(ReleaseState.class);
 
   /** Copies the lists. */
   public ReleaseState {

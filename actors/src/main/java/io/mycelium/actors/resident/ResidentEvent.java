@@ -1,6 +1,5 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -12,12 +11,7 @@ import io.mycelium.runtime.event.Openness;
 public sealed interface ResidentEvent {
   /** The rule was added, or has replaced another. */
   @EventType(name = "resident.rule-set", version = 2, baseVersion = 1, openness = Openness.OPENED)
-  record RuleSet(ResidentRule rule) implements ResidentEvent, Extensible {
-    @Override
-    public boolean usesAddedFields() {
-      return rule.batch() != null;
-    }
-  }
+  record RuleSet(ResidentRule rule) implements ResidentEvent {}
 
   /**
    * A node gets a task.

@@ -1,6 +1,5 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -28,7 +27,7 @@ public record ResidentState(
     long started,
     long logIndex,
     Map<NodeId, Run> runs)
-    implements Folding<ResidentEvent, ResidentState>, Extensible {
+    implements Folding<ResidentEvent, ResidentState> {
   /** Before the first event. */
   public static final ResidentState EMPTY = new ResidentState(null, false, 0, 0, 0, Map.of());
 
@@ -87,11 +86,6 @@ public record ResidentState(
       case ResidentEvent.Removed() ->
           new ResidentState(null, false, revision, started, logIndex, runs);
     };
-  }
-
-  @Override
-  public boolean usesAddedFields() {
-    return rule != null && rule.batch() != null;
   }
 
   private Run run(NodeId node) {

@@ -1,6 +1,5 @@
 package io.mycelium.actors.schedule;
 
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.runtime.event.EventType;
 import io.mycelium.runtime.event.Openness;
@@ -10,13 +9,7 @@ import java.time.Instant;
 public sealed interface ScheduleEvent {
   /** The rule was added, or has replaced another. */
   @EventType(name = "schedule.rule-set", version = 2, baseVersion = 1, openness = Openness.OPENED)
-  record RuleSet(ScheduleRule rule, Submitter by, Instant through)
-      implements ScheduleEvent, Extensible {
-    @Override
-    public boolean usesAddedFields() {
-      return rule.plan().usesAdditions();
-    }
-  }
+  record RuleSet(ScheduleRule rule, Submitter by, Instant through) implements ScheduleEvent {}
 
   /** A run is due, and starts as soon as the rule for overlaps allows. */
   @EventType(name = "schedule.run-due")

@@ -1,6 +1,5 @@
 package io.mycelium.actors.schedule;
 
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.runtime.event.EventType;
 import io.mycelium.runtime.event.Folding;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @EventType(name = "schedule.state", version = 2, baseVersion = 1)
 public record ScheduleState(
     ScheduleEvent.@Nullable RuleSet set, boolean paused, Instant through, ScheduleRuns runs)
-    implements Folding<ScheduleEvent, ScheduleState>, Extensible {
+    implements Folding<ScheduleEvent, ScheduleState> {
   /** Before the first event. */
   public static final ScheduleState EMPTY =
       new ScheduleState(null, false, Instant.EPOCH, ScheduleRuns.NONE);
@@ -40,11 +39,6 @@ public record ScheduleState(
       case ScheduleEvent.Resumed(var time) -> new ScheduleState(set, false, time, runs);
       case ScheduleEvent.Removed() -> new ScheduleState(null, false, through, runs.cleared());
     };
-  }
-
-  @Override
-  public boolean usesAddedFields() {
-    return set != null && set.usesAddedFields();
   }
 
   /** The rule of a schedule that exists. */

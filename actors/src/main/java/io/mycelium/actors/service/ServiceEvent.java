@@ -1,6 +1,5 @@
 package io.mycelium.actors.service;
 
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.event.EventType;
@@ -11,12 +10,7 @@ import java.util.List;
 public sealed interface ServiceEvent {
   /** The rule was added, has replaced another, or is tried again after a rollback. */
   @EventType(name = "service.rule-set", version = 2, baseVersion = 1, openness = Openness.OPENED)
-  record RuleSet(ServiceRule rule) implements ServiceEvent, Extensible {
-    @Override
-    public boolean usesAddedFields() {
-      return !rule.hosts().isEmpty();
-    }
-  }
+  record RuleSet(ServiceRule rule) implements ServiceEvent {}
 
   /** The connections need another number of replicas. */
   @EventType(name = "service.scaled")

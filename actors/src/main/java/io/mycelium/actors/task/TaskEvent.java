@@ -43,17 +43,10 @@ public sealed interface TaskEvent {
       Digest bodyDigest,
       Cause cause,
       @Added byte @Nullable [] encryption)
-      implements TaskEvent, Extensible {
+      implements TaskEvent {
     /** A submission without encryption. */
     public Submitted(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {
       this(task, body, bodyDigest, cause, null);
-    }
-
-    @Override
-    public boolean usesAddedFields() {
-      return !body.work().files().isEmpty()
-          || body.work().scheduling() != null
-          || encryption != null;
     }
   }
 
@@ -104,20 +97,15 @@ public sealed interface TaskEvent {
    */
   @EventType(name = "task.attempt-lost", version = 3, baseVersion = 2)
   record AttemptLost(long attempt, String reason, boolean orderly, @Added @Nullable Boolean givenUp)
-      implements TaskEvent, Extensible {
+      implements TaskEvent {
     /** A loss without {@code givenUp}, which a loss that counts implies. */
     public AttemptLost(long attempt, String reason, boolean orderly) {
       this(attempt, reason, orderly, null);
     }
-
-    @Override
-    public boolean usesAddedFields() {
-      return givenUp != null;
-    }
   }
 
   /** An end of an attempt that its node may have reported. */
-  sealed interface Measured extends TaskEvent, Extensible {
+  sealed interface Measured extends TaskEvent {
     /** The resources that its program has used; null if they were not measured. */
     @Nullable AttemptUsage usage();
 
@@ -158,16 +146,6 @@ public sealed interface TaskEvent {
     }
 
     @Override
-    public boolean usesAddedFields() {
-      return code != null || givenUp != null;
-    }
-
-    @Override
-    public int version(int base, int latest) {
-      return usage != null ? latest : Measured.super.version(base, latest - 1);
-    }
-
-    @Override
     public AttemptFailed with(@Nullable AttemptUsage used) {
       return new AttemptFailed(attempt, reason, retry, backoff, code, givenUp, used);
     }
@@ -201,6 +179,7 @@ public sealed interface TaskEvent {
       this(attempt, cause, null);
     }
 
+    // COMPAT(0.6): 0.4.0 reads only the base version.
     @Override
     public boolean usesAddedFields() {
       return baseline != null;
@@ -274,22 +253,12 @@ public sealed interface TaskEvent {
 
   /** The task has ended. */
   sealed interface Outcome extends Measured {
-    /** The version of the outcomes that has added their files. */
-    int WITH_FILES = 2;
-
-    /** The version that has added {@code code} and {@code givenUp}. */
-    int WITH_CODES = 3;
 
     /** The last attempt; 0 if there was none. */
     long attempt();
 
     /** The files that the attempt has left; null for none. */
     @Nullable AttemptFiles files();
-
-    @Override
-    default boolean usesAddedFields() {
-      return files() != null;
-    }
   }
 
   /** The task has succeeded; {@code result} must not be modified. */
@@ -308,11 +277,6 @@ public sealed interface TaskEvent {
     /** A success without files. */
     public Succeeded(long attempt, byte[] result) {
       this(attempt, result, null);
-    }
-
-    @Override
-    public int version(int base, int latest) {
-      return usage != null ? latest : Outcome.super.version(base, WITH_FILES);
     }
 
     @Override
@@ -352,13 +316,6 @@ public sealed interface TaskEvent {
     }
 
     @Override
-    public int version(int base, int latest) {
-      int earlier =
-          code != null || givenUp != null ? WITH_CODES : Outcome.super.version(base, WITH_FILES);
-      return usage != null ? latest : earlier;
-    }
-
-    @Override
     public Failed with(@Nullable AttemptUsage used) {
       return new Failed(attempt, reason, files, code, givenUp, used);
     }
@@ -387,12 +344,6 @@ public sealed interface TaskEvent {
     /** A cancellation without files. */
     public Cancelled(long attempt, String reason) {
       this(attempt, reason, null);
-    }
-
-    @Override
-    public int version(int base, int latest) {
-      int earlier = givenUp != null ? WITH_CODES : Outcome.super.version(base, WITH_FILES);
-      return usage != null ? latest : earlier;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.mycelium.actors.token;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.runtime.event.EventType;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +17,7 @@ public sealed interface TokenEvent {
       String sha256,
       @Added List<String> components,
       @Added @Nullable Instant expires)
-      implements TokenEvent, Extensible {
+      implements TokenEvent {
     /** Supplies the list of a token without limits. */
     public Created {
       components = List.copyOf(Objects.requireNonNullElse(components, List.of()));
@@ -27,11 +26,6 @@ public sealed interface TokenEvent {
     /** A token without limits. */
     public Created(String name, String role, String sha256) {
       this(name, role, sha256, List.of(), null);
-    }
-
-    @Override
-    public boolean usesAddedFields() {
-      return !components.isEmpty() || expires != null;
     }
   }
 

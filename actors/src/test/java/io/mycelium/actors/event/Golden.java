@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Stored samples of events, one file per type and version. An event type without a file fails; so
@@ -31,10 +33,15 @@ public final class Golden {
     byType.values().forEach(sample -> verify(codec, sample));
   }
 
-  /** Holds one sample to its file. */
+  /** Holds one sample to its file. One without added fields has that of an earlier version. */
   public static <E> void verify(EventCodec<E> codec, E sample) {
     Payload payload = codec.encode(sample);
-    Path file = FOLDER.resolve("%s.v%d.cbor".formatted(payload.type(), payload.version()));
+    int version =
+        IntStream.iterate(payload.version(), each -> each > 0, each -> each - 1)
+            .filter(each -> has(file(payload, each), payload.bytes()))
+            .findFirst()
+            .orElse(payload.version());
+    Path file = file(payload, version);
     try {
       if (WRITE && !Files.exists(file)) {
         Files.createDirectories(FOLDER);
@@ -43,8 +50,21 @@ public final class Golden {
       assertThat(file).as("stored sample of '%s'", payload.type()).exists();
       byte[] stored = Files.readAllBytes(file);
       assertThat(payload.bytes()).as("form of '%s'", payload.type()).isEqualTo(stored);
-      E read = codec.decode(new Payload(payload.type(), payload.version(), stored));
+      E read = codec.decode(new Payload(payload.type(), version, stored));
       assertThat(read).usingRecursiveComparison().isEqualTo(sample);
+      assertThat(codec.decode(payload)).usingRecursiveComparison().isEqualTo(sample);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path file(Payload payload, int version) {
+    return FOLDER.resolve("%s.v%d.cbor".formatted(payload.type(), version));
+  }
+
+  private static boolean has(Path file, byte[] bytes) {
+    try {
+      return Files.exists(file) && Arrays.equals(Files.readAllBytes(file), bytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

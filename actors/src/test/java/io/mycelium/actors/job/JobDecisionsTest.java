@@ -32,7 +32,7 @@ final class JobDecisionsTest {
   }
 
   @Test
-  void submission_onlyWithAWebhook_hasTheNewVersion() {
+  void submission_withAWebhook_isReadBack() {
     JobPlan plain = Jobs.plan(1, 1);
     JobEvent told =
         new JobEvent.Submitted(
@@ -42,7 +42,6 @@ final class JobDecisionsTest {
     assertThat(stored.version()).isEqualTo(2);
     assertThat(JobActor.EVENTS.decode(stored)).isEqualTo(told);
     assertThat(JobActor.STATES.encode(JobState.EMPTY.after(told)).version()).isEqualTo(2);
-    assertThat(JobActor.STATES.encode(Jobs.submitted(1, 1)).version()).isEqualTo(1);
   }
 
   @Test

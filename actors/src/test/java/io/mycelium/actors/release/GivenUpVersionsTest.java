@@ -2,10 +2,6 @@ package io.mycelium.actors.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.version.FakeVersions;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -14,7 +10,6 @@ import io.mycelium.runtime.version.Rollout;
 import io.mycelium.runtime.version.RolloutPlan;
 import io.mycelium.runtime.version.UpdatePolicy;
 import io.mycelium.runtime.version.Waves;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -57,20 +52,5 @@ class GivenUpVersionsTest {
     assertThat(taken()).isEmpty();
     versions.publish("acme.hello", "1.3.0");
     assertThat(taken()).as("a newer one").hasSize(1);
-  }
-
-  @Test
-  void snapshot_ofTheThirdForm_isReadWithWhatItsLastRolloutGaveUp() throws IOException {
-    fails("1.1.0");
-    ObjectMapper cbor = new CBORMapper();
-    ObjectNode third = (ObjectNode) cbor.readTree(ReleaseState.STORED.encode(state).bytes());
-    ((ObjectNode) third.path("rollout")).remove("earlier");
-
-    assertThat(
-            ReleaseState.STORED.decode(
-                new Payload("release.state", 3, cbor.writeValueAsBytes(third))))
-        .isEqualTo(state);
-    fails("1.2.0");
-    assertThat(taken()).isEmpty();
   }
 }

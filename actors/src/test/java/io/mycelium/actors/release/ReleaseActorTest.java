@@ -2,13 +2,13 @@ package io.mycelium.actors.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.actors.version.FakeFleetKeys;
 import io.mycelium.actors.version.FakeVersions;
 import io.mycelium.actors.version.SightingCodec;
@@ -24,12 +24,9 @@ import io.mycelium.runtime.version.RolloutPlan;
 import io.mycelium.runtime.version.SeenEvidence;
 import io.mycelium.runtime.version.UpdatePolicy;
 import io.mycelium.runtime.version.UpdateRules;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -428,44 +425,15 @@ class ReleaseActorTest {
   }
 
   @Test
-  void snapshot_ofTheFirstForm_isReadWithItsPolicyAndPins() {
-    byte[] first =
-        HexFormat.of()
-            .parseHex(
-                "bf66706f6c696379664e455745535468666c65657450696e65312e302e30686e6f646550696e73"
-                    + "bf7840"
-                    + HexFormat.of().formatHex(NODE.value().getBytes(StandardCharsets.US_ASCII))
-                    + "65312e302e30ffff");
-
-    assertThat(ReleaseState.STORED.decode(new Payload("release.state", 1, first)).rules())
-        .isEqualTo(UpdateRules.NONE.withPin(null, OLD).withPin(NODE, OLD));
+  void snapshot_ofAnEarlierForm_givesWayToTheEvents() {
+    assertThat(snapshot(5).isOutdated()).isTrue();
+    assertThat(snapshot(6).isOutdated()).isFalse();
   }
 
-  @Test
-  void snapshot_ofTheSecondForm_isReadWithItsEvidenceUnsigned() throws IOException {
-    ObjectMapper cbor = new CBORMapper();
-    byte[] second =
-        cbor.writeValueAsBytes(
-            new ObjectMapper()
-                .readTree(
-                    """
-                    {"rules": {"policy": "MANUAL", "windows": [], "current": "1.0.0",
-                      "fleetPin": null, "nodePins": {}, "trial": null},
-                     "rollout": {"from": "1.0.0", "to": "2.0.0", "plan": {"canaries": ["NODE"],
-                       "errorBudget": 0, "windowLimit": "PT1H", "canaryLimit": "PT15M",
-                       "soak": "PT10M", "watch": "PT5M"}, "stage": "SOAK", "sinceEpochMs": 7,
-                       "proven": [], "failures": 0, "aborting": false, "reason": "so"},
-                     "evidence": [{"component": "acme.hello", "version": "2.0.0",
-                       "with": "component-api", "withVersion": "0.1.0", "passed": true,
-                       "node": "NODE"}]}
-                    """
-                        .replace("NODE", NODE.value())));
-
-    ReleaseState read = ReleaseState.STORED.decode(new Payload("release.state", 2, second));
-    assertThat(read.evidence())
-        .containsExactly(new SeenEvidence(sighting(true).evidence(), false, 0));
-    assertThat(rollout(read).startedEpochMs()).isEqualTo(7);
-    assertThat(read.witnesses()).isEmpty();
+  private static StoredSnapshot snapshot(int version) {
+    Payload state = new Payload("release.state", version, new byte[] {1});
+    return new StoredSnapshot(
+        ReleaseActor.KEY.name() + "|" + HELLO, 100, state, Envelope.GENESIS, 1, HybridTime.ZERO);
   }
 
   @Test

@@ -2,10 +2,6 @@ package io.mycelium.actors.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.version.FakeVersions;
 import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
@@ -21,7 +17,6 @@ import io.mycelium.runtime.version.RolloutPlan;
 import io.mycelium.runtime.version.UpdatePolicy;
 import io.mycelium.runtime.version.VersionChoice;
 import io.mycelium.runtime.version.Waves;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -195,19 +190,5 @@ class RolloutWindowsTest {
     sees(OTHER, false);
     assertThat(rollout().stage()).isEqualTo(Stage.ROLLING_BACK);
     assertThat(next(OTHER)).isEqualTo(OLD);
-  }
-
-  @Test
-  void snapshot_ofTheFourthForm_isReadAsARolloutThatNoWindowHasClosedOn() throws IOException {
-    startsOnSaturday("daily 02:00-02:10 UTC");
-    at("2026-11-28T02:00:00Z");
-    ObjectMapper cbor = new CBORMapper();
-    ObjectNode fourth = (ObjectNode) cbor.readTree(ReleaseState.STORED.encode(state).bytes());
-    ((ObjectNode) fourth.path("rollout")).remove("canaryMs");
-
-    assertThat(
-            ReleaseState.STORED.decode(
-                new Payload("release.state", 4, cbor.writeValueAsBytes(fourth))))
-        .isEqualTo(state);
   }
 }

@@ -123,13 +123,4 @@ final class ScheduleChangesTest {
     assertThat(state.runs().past()).extracting(Past::run).containsExactly(NAME.run(minute(120)));
     assertThat(state.runs().open()).containsExactly(NAME.run(minute(60)), NAME.run(minute(180)));
   }
-
-  @Test
-  void snapshot_onlyWithAWebhook_needsTheNewVersion() {
-    assertThat(ScheduleState.EMPTY.usesAddedFields()).isFalse();
-    assertThat(state.usesAddedFields()).isFalse();
-
-    set(rule("@hourly", "UTC", new JobPlan(Jobs.TASK, List.of(), 1, "ops")), Jobs.ADA, 1);
-    assertThat(state.usesAddedFields()).isTrue();
-  }
 }

@@ -78,7 +78,7 @@ class TaskEventsTest {
   }
 
   @Test
-  void events_withFiles_haveTheNextVersion() {
+  void events_withFiles_keepTheirStoredForm() {
     NetworkTask body = Tasks.reading(Tasks.BOOK);
     List<TaskEvent> events =
         List.of(
@@ -89,14 +89,11 @@ class TaskEventsTest {
                 2, "stopped on request", new AttemptFiles(List.of(), Tasks.LOG)));
 
     events.forEach(event -> Golden.verify(TaskActor.EVENTS, event));
-    assertThat(events)
-        .map(event -> TaskActor.EVENTS.encode(event).version())
-        .containsExactly(3, 2, 2, 2);
     assertThat(BodyDigest.of(body)).isNotEqualTo(BodyDigest.of(Tasks.reading()));
   }
 
   @Test
-  void events_withCodes_haveTheNextVersion_andTheEarlierOneWithoutThem() {
+  void events_withCodes_keepTheirStoredForm() {
     List<TaskEvent> events =
         List.of(
             new TaskEvent.AttemptLost(2, "moved", true, true),
@@ -105,9 +102,6 @@ class TaskEventsTest {
             new TaskEvent.Cancelled(2, "silent", null, true));
 
     events.forEach(event -> Golden.verify(TaskActor.EVENTS, event));
-    assertThat(events)
-        .map(event -> TaskActor.EVENTS.encode(event).version())
-        .containsExactly(3, 2, 3, 3);
   }
 
   @Test
