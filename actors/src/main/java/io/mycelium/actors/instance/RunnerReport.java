@@ -88,7 +88,8 @@ public sealed interface RunnerReport extends WireMessage {
     }
   }
 
-  /** The attempt wrote these lines to its log. */
+  // COMPAT(0.6): no node sends it, but it is among the messages of 0.4.0.
+  /** Lines of the attempt's log, which the task ignores. */
   record LogLines(TaskId task, long attempt, List<String> lines) implements RunnerReport {
     /** Copies the lines. */
     public LogLines {

@@ -9,9 +9,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.runtime.health.Health;
 import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,22 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The unstored facts of the current attempt; after a recovery, the task asks for them again. */
 final class AttemptProgress {
-  /** The most log lines kept. */
-  static final int MAX_LOG_LINES = 200;
-
-  /** The longest log line, in characters; longer ones are cut. */
-  static final int MAX_LINE_LENGTH = 4_096;
-
-  /** The most characters of all lines kept, so that a description fits into one frame. */
-  static final int MAX_LOG_CHARACTERS = 32 * 1_024;
-
   private final long attempt;
   private final Map<ComponentId, LeaseReply.Granted> grants = new LinkedHashMap<>();
   private final Map<ComponentId, Double> prepared = new LinkedHashMap<>();
   private final LostLeases lost = new LostLeases();
-  private final Deque<String> log = new ArrayDeque<>();
-  private int logCharacters;
-  private long linesBefore;
   private long sinceNanos;
   private boolean answered;
   private boolean queued;
@@ -239,26 +225,5 @@ final class AttemptProgress {
 
   String status() {
     return status;
-  }
-
-  void log(List<String> lines) {
-    for (String line : lines) {
-      String cut = line.length() <= MAX_LINE_LENGTH ? line : line.substring(0, MAX_LINE_LENGTH);
-      log.addLast(cut);
-      logCharacters += cut.length();
-      while (log.size() > MAX_LOG_LINES || logCharacters > MAX_LOG_CHARACTERS) {
-        logCharacters -= log.removeFirst().length();
-        linesBefore++;
-      }
-    }
-  }
-
-  List<String> log() {
-    return List.copyOf(log);
-  }
-
-  /** The number of log lines before the kept ones. */
-  long linesBefore() {
-    return linesBefore;
   }
 }

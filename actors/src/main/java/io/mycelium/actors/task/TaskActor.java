@@ -342,7 +342,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
               ports.adoptionRules().declared(running, progress.token(), false));
         }
       }
-      case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);
+      case RunnerReport.LogLines _ -> {}
       case RunnerReport.Cancelled end
           when end.givenBack()
               && state instanceof TaskState.Running waits
@@ -492,7 +492,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskState.Ended ended -> {
         origin = ended.order().cause();
         steps.reset(ended);
-        alarms.ended(leases.awaitsReply() || !memory.log().isEmpty());
+        alarms.ended(leases.awaitsReply());
       }
     }
     reportActivity(state);

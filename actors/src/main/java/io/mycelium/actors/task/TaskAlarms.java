@@ -113,8 +113,7 @@ final class TaskAlarms {
   /**
    * The task has ended, and its entity leaves memory.
    *
-   * @param needed whether it first stays for a while: to give back a lease that is granted late, or
-   *     because only it has the log lines that a node of version 0.1.0 sent
+   * @param needed whether it first stays for a while, to give back a lease that is granted late
    */
   void ended(boolean needed) {
     ignoreView();

@@ -44,8 +44,6 @@ final class TaskDescriptions {
                       : memory.detail(),
                   memory.fraction(),
                   List.of(),
-                  memory.log(),
-                  memory.linesBefore(),
                   null)
               .with(current, memory.status(), past.facts(), memory.health());
       case TaskState.Ended ended ->
@@ -58,8 +56,6 @@ final class TaskDescriptions {
                   ended.reason(),
                   ended.outcome() == TaskState.Outcome.SUCCEEDED ? 1 : memory.fraction(),
                   List.of(),
-                  memory.log(),
-                  memory.linesBefore(),
                   ended.result())
               .with(ended, "", past.facts());
     };
@@ -163,8 +159,6 @@ final class TaskDescriptions {
         obstacle(waiting, now).map(first -> first + "; after that: ").orElse("") + detail,
         0,
         nodes,
-        List.of(),
-        0,
         null);
   }
 

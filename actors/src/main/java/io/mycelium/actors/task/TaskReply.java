@@ -56,8 +56,8 @@ public sealed interface TaskReply extends WireMessage {
    * @param detail why the task does not run, its progress, or why it ended
    * @param fraction the progress from 0 to 1, as last reported
    * @param nodes while the task waits for a node: why each node can't take it
-   * @param log the last lines of the current attempt
-   * @param linesBefore how many lines of the attempt came before these
+   * @param log always empty
+   * @param linesBefore always 0
    * @param result the result of a success, null otherwise; must not be modified
    * @param status the running attempt's structured status as JSON text, or empty
    * @param outputs the output files of an ended task
@@ -91,50 +91,11 @@ public sealed interface TaskReply extends WireMessage {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
       nodes = List.copyOf(nodes);
-      log = List.copyOf(log);
+      // COMPAT(0.6): drop log and linesBefore. 0.4.0 fails on a description without a log.
+      log = List.copyOf(Objects.requireNonNullElse(log, List.of()));
       status = Objects.requireNonNullElse(status, "");
       outputs = List.copyOf(Objects.requireNonNullElse(outputs, List.of()));
       logs = List.copyOf(Objects.requireNonNullElse(logs, List.of()));
-    }
-
-    /** A description without health. */
-    public Description(
-        TaskId task,
-        NetworkTask body,
-        Phase phase,
-        long attempt,
-        @Nullable NodeId node,
-        String detail,
-        double fraction,
-        List<Placement.NotHere> nodes,
-        List<String> log,
-        long linesBefore,
-        byte @Nullable [] result,
-        String status,
-        List<TaskFile> outputs,
-        List<TaskEvent.LogKept> logs,
-        @Nullable Version version,
-        @Nullable Past past) {
-      this(
-          task,
-          body,
-          phase,
-          attempt,
-          node,
-          detail,
-          fraction,
-          nodes,
-          log,
-          linesBefore,
-          result,
-          status,
-          outputs,
-          logs,
-          version,
-          past,
-          null,
-          null,
-          null);
     }
 
     /** A description without a status and files. */
@@ -147,26 +108,10 @@ public sealed interface TaskReply extends WireMessage {
         String detail,
         double fraction,
         List<Placement.NotHere> nodes,
-        List<String> log,
-        long linesBefore,
         byte @Nullable [] result) {
       this(
-          task,
-          body,
-          phase,
-          attempt,
-          node,
-          detail,
-          fraction,
-          nodes,
-          log,
-          linesBefore,
-          result,
-          "",
-          List.of(),
-          List.of(),
-          null,
-          null);
+          task, body, phase, attempt, node, detail, fraction, nodes, List.of(), 0, result, "",
+          List.of(), List.of(), null, null, null, null, null);
     }
 
     /** Whether the task has succeeded, has failed or was cancelled. */
@@ -220,7 +165,7 @@ public sealed interface TaskReply extends WireMessage {
           reason,
           fraction,
           nodes,
-          kind == Content.ERASABLE ? log : List.of(),
+          log,
           linesBefore,
           outcome,
           status,

@@ -97,8 +97,6 @@ final class JobActorTest {
                     "",
                     1,
                     List.of(),
-                    List.of(),
-                    0,
                     null)));
     kit.restart();
 

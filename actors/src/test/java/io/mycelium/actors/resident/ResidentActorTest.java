@@ -120,17 +120,7 @@ final class ResidentActorTest {
         after(
             new ResidentCommand.FromTask(
                 new TaskReply.Description(
-                    FIRST,
-                    foreign,
-                    TaskReply.Phase.RUNNING,
-                    1,
-                    node(1),
-                    "",
-                    0,
-                    List.of(),
-                    List.of(),
-                    0,
-                    null)));
+                    FIRST, foreign, TaskReply.Phase.RUNNING, 1, node(1), "", 0, List.of(), null)));
 
     assertThat(state.runs().values())
         .singleElement()

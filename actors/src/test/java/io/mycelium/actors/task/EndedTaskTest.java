@@ -16,7 +16,6 @@ import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -182,13 +181,6 @@ class EndedTaskTest {
     var _ = submit();
 
     task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(Tasks.CAUSE, to));
-
-    shard.expectNoMessage(LONGER_THAN_IT_STAYS);
-  }
-
-  @Test
-  void task_withLogLinesOfAnOldNode_staysForTheirReaders() {
-    run(new RunnerReport.LogLines(Tasks.TASK, 1, List.of("line")), succeeded());
 
     shard.expectNoMessage(LONGER_THAN_IT_STAYS);
   }

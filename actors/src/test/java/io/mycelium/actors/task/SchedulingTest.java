@@ -130,7 +130,10 @@ class SchedulingTest {
         List.of(BOOK),
         List.of(),
         null,
-        past);
+        past,
+        null,
+        null,
+        null);
   }
 
   private void end(String id, Phase phase, String reason) {

@@ -195,12 +195,10 @@ class TaskActorTest {
     RunnerCommand.Start start = start();
     Lease lease = start.lease();
     start.replyTo().tell(new RunnerReport.Progress(TASK, 1, 0.5, "half"));
-    start.replyTo().tell(new RunnerReport.LogLines(TASK, 1, List.of("one", "two")));
     start.replyTo().tell(new RunnerReport.Succeeded(TASK, 1, new byte[] {9}));
     awaitPhase(Phase.SUCCEEDED);
 
     assertThat(describe().result()).containsExactly(9);
-    assertThat(describe().log()).containsExactly("one", "two");
     assertThat(task.getState().sequenceNr()).as("events of the undisturbed path").isEqualTo(4);
     assertThat(instances.messages(ComponentCommand.Release.class))
         .extracting(ComponentCommand.Release::lease)

@@ -65,7 +65,6 @@ final class TaskCipherTest {
     Description erased = read(Optional.empty());
     assertThat(erased.result()).isNull();
     assertThat(erased.body().work().input()).isEmpty();
-    assertThat(erased.log()).isEmpty();
   }
 
   @Test

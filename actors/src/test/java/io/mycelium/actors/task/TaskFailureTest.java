@@ -66,17 +66,7 @@ class TaskFailureTest {
     for (TaskReply.Phase phase : TaskReply.Phase.values()) {
       var task =
           new TaskReply.Description(
-              Tasks.TASK,
-              Tasks.search(),
-              phase,
-              1,
-              null,
-              "[a] b",
-              0,
-              List.of(),
-              List.of(),
-              0,
-              null);
+              Tasks.TASK, Tasks.search(), phase, 1, null, "[a] b", 0, List.of(), null);
       assertThat(TaskFailure.of(task).isPresent()).isEqualTo(phase == TaskReply.Phase.FAILED);
     }
   }

@@ -108,7 +108,10 @@ class TaskMessagesTest {
                     "olga",
                     null,
                     new TaskReply.Pauses(1, Instant.EPOCH),
-                    Tasks.USAGE))));
+                    Tasks.USAGE),
+                null,
+                null,
+                null)));
   }
 
   @Test

@@ -93,8 +93,6 @@ final class TaskModel {
             end.reason(),
             0,
             List.of(),
-            List.of("a line of its log"),
-            0,
             end.result())
         .with(end, "", new TaskReply.Past(0, null, null, null));
   }

@@ -80,8 +80,6 @@ public final class RecordedViews {
             ended == null ? lostBecause : ended.reason(),
             phase == TaskReply.Phase.SUCCEEDED ? 1 : 0,
             List.of(),
-            List.of(),
-            0,
             ended == null ? null : ended.result())
         .with(state, "", null);
   }

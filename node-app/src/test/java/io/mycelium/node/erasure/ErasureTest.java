@@ -262,8 +262,6 @@ final class ErasureTest {
                 "",
                 1,
                 List.of(),
-                List.of(),
-                0,
                 keys.read(task).isPresent() ? bytes("printed") : null);
     crashes = true;
     assertThatThrownBy(() -> erase(targets.task(run, false))).hasMessage("crash");

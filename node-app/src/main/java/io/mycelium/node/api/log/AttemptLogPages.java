@@ -1,7 +1,6 @@
 package io.mycelium.node.api.log;
 
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.FeedPage;
@@ -21,23 +20,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** Reads pages of the logs of attempts for one request: from their nodes, or else from a copy. */
 final class AttemptLogPages {
   private final LogSources sources;
-  private final Function<TaskId, TaskReply> describe;
   private final Supplier<NodeNames> names;
 
   /** The nodes that did not answer. They are skipped, so a frozen node delays a request once. */
   private final Set<NodeId> silent = new HashSet<>();
 
-  AttemptLogPages(
-      LogSources sources, Function<TaskId, TaskReply> describe, Supplier<NodeNames> names) {
+  AttemptLogPages(LogSources sources, Supplier<NodeNames> names) {
     this.sources = sources;
-    this.describe = describe;
     this.names = names;
   }
 
@@ -61,9 +55,6 @@ final class AttemptLogPages {
     String node = attempt.node() == null ? "" : attempt.node().value();
     long number = attempt.number();
     Answer answer = isExpired ? new Answer.Absent() : find(task, attempt, filter);
-    if (answer instanceof Answer.Silent) {
-      answer = ofOldNode(task, number, filter);
-    }
     List<Resource> items = new ArrayList<>();
     if (answer instanceof Answer.Found(LogReader.Page page)) {
       for (LogLine line : page.lines()) {
@@ -147,22 +138,5 @@ final class AttemptLogPages {
       silent.add(node);
     }
     return answer;
-  }
-
-  /** A node of version 0.1.0 sends its last lines, without times, to the task's entity. */
-  private Answer ofOldNode(TaskId task, long attempt, LogReader.Filter filter) {
-    if (!(describe.apply(task) instanceof TaskReply.Description known)
-        || known.attempt() != attempt
-        || known.log().isEmpty()) {
-      return new Answer.Silent();
-    }
-    long last = known.linesBefore() + known.log().size();
-    long after = filter.tail() < 0 ? filter.after() : last - filter.tail();
-    List<LogLine> lines =
-        IntStream.range(0, known.log().size())
-            .mapToObj(i -> new LogLine(known.linesBefore() + i + 1, 0, known.log().get(i), false))
-            .filter(line -> line.number() > after && line.text().contains(filter.text()))
-            .toList();
-    return new Answer.Found(new LogReader.Page(lines, last, false));
   }
 }

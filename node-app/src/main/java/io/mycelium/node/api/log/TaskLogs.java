@@ -168,7 +168,7 @@ public final class TaskLogs {
   }
 
   private AttemptLogPages pages() {
-    return new AttemptLogPages(logs, this::describe, context.names());
+    return new AttemptLogPages(logs, context.names());
   }
 
   private TaskReply describe(TaskId task) {

@@ -45,13 +45,8 @@ final class AttemptLogPagesTest {
 
   private static String notice(boolean expired) {
     TaskFile copy = new TaskFile("log", 1, Digest.of(new byte[1]));
-    AttemptLogPages pages =
-        new AttemptLogPages(
-            new Empty(expired),
-            _ -> {
-              throw new AssertionError("only a silent node's log is asked of its task");
-            },
-            () -> NodeNames.NONE);
+    AttemptLogPages pages = new AttemptLogPages(new Empty(expired), () -> NodeNames.NONE);
+
     return pages
         .read(
             new TaskId("t"),
