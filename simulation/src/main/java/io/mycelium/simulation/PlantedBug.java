@@ -17,7 +17,7 @@ enum PlantedBug {
       "runtime/lifecycle/LeaseDecisions",
       "state.lost() >= state.incarnation()",
       "state.lost() > state.incarnation()"),
-  SKIPPED_RELEASE("actors/task/TaskActor", "leases.releaseAll(old, memory, origin);", ""),
+  SKIPPED_RELEASE("actors/task/CurrentAttempt", "leases.releaseAll(old, memory, origin);", ""),
   REPLY_BEFORE_WRITE(
       "actors/task/TaskActor",
       "carry(state, events).thenReply(replyTo::tell, this::accepted);",
@@ -40,7 +40,7 @@ enum PlantedBug {
       "if (own < 0 || isOf(own, members.size(), rounds, task))",
       "if (members.isEmpty())"),
   RUNNING_ATTEMPT_COUNTS_AS_PAUSED(
-      "actors/task/OfferReplies",
+      "actors/task/CurrentAttempt",
       "offer.incarnation() > running.incarnation()",
       "offer.incarnation() >= running.incarnation()"),
   RUNNER_DENIES_A_FOUND_PROGRAM(

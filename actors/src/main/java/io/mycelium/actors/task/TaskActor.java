@@ -8,15 +8,12 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
-import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskReply.Refused;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.lifecycle.Lease;
-import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -29,13 +26,13 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event-sourced entity of one task: it places the task, leases its components, starts each
- * attempt and records the outcome.
+ * The event-sourced entity of one task: it takes the submission, places the task and records the
+ * outcome of each attempt.
  *
- * <p>{@link TaskDecisions} decides the events. After they are stored, {@code entered} closes the
- * attempt that ended and {@code drive} acts on the new state. A recovery runs only {@code drive}:
- * it requests the leases again for the same holder, and a running attempt is watched again. Time
- * limits restart with a recovery. A task has few events, so it takes no snapshots.
+ * <p>{@link WaitingSteps} finds a node, and {@link CurrentAttempt} does the rest of an attempt;
+ * both return events. After those are stored, {@code entered} closes the attempt that ended and
+ * {@code drive} acts on the new state. A recovery runs only {@code drive}, and restarts the time
+ * limits. A task has few events, so it takes no snapshots.
  */
 public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskState> {
   /** The type; the entity id is the task id. */
@@ -56,21 +53,14 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final TaskPorts ports;
   private final ActorContext<TaskCommand> context;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
-  private final LeaseClient leases;
-  private final RunnerClient runner;
   private final TaskAlarms alarms;
   private final QueueClient queue;
   private final WaitingSteps steps;
   private final AwaitingEnd awaiting = new AwaitingEnd();
   private final TaskPast past = new TaskPast();
-  private final EarlierAttempts earlier;
   private final ContinuingAttempt continuing = new ContinuingAttempt();
   private final TaskContent content;
-  private Cause origin;
-  private AttemptProgress memory;
-
-  /** Null unless the attempt is paused. */
-  private @Nullable AdoptionSteps adoption;
+  private final CurrentAttempt attempt;
 
   private TaskActor(
       TaskId task,
@@ -84,21 +74,16 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     this.ports = ports;
     this.context = context;
     this.shard = shard;
-    this.leases =
-        new LeaseClient(
-            task, ports, context.messageAdapter(LeaseReply.class, TaskCommand.FromInstance::new));
-    ActorRef<RunnerReport> reports =
-        context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new);
+
     this.content = new TaskContent(task, ports.keys(), context);
-    this.runner = new RunnerClient(task, reports, content, ports);
-    this.earlier = new EarlierAttempts(lease -> leases.stop(lease, reports), ports.nanos());
+
     this.alarms = new TaskAlarms(context, timers, ports);
     ActorRef<TaskCommand> self = context.getSelf();
     Runnable wake = () -> self.tell(new TaskCommand.TryPlace());
     this.queue = new QueueClient(task, ports, wake);
     this.steps = new WaitingSteps(ports, queue, alarms, wake);
-    this.origin = Cause.of("core:task", "drive").withTask(task);
-    this.memory = new AttemptProgress(0, ports.nanos().getAsLong());
+    this.attempt =
+        new CurrentAttempt(task, ports, context, new CurrentAttempt.Shared(content, alarms, queue));
   }
 
   /** The entity of a task; {@code shard} is asked to passivate it once it has ended. */
@@ -122,7 +107,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   @Override
   protected void applied(Envelope event, TaskState after) {
     past.applied(event, after);
-    earlier.applied(event, after);
+    attempt.applied(event, after);
     continuing.applied(event, after);
     content.applied(event);
   }
@@ -134,7 +119,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   @Override
   protected Cause causeOf(TaskCommand command) {
-    return TaskCauses.of(command, origin).withTask(task);
+    return TaskCauses.of(command, attempt.origin()).withTask(task);
   }
 
   @Override
@@ -142,13 +127,10 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (content.holdsBack(state, isArchived(), command)) {
       return Decision.stash();
     }
-    if (state instanceof TaskState.Paused paused && adoption != null) {
-      Optional<List<TaskEvent>> events = adoption.decide(paused, command);
-      memory = adoption.grants();
-      if (events.isPresent()) {
-        reportActivity(state);
-        return carry(state, events.get());
-      }
+    Optional<List<TaskEvent>> ofPause = attempt.whilePaused(state, command);
+    if (ofPause.isPresent()) {
+      reportActivity(state);
+      return carry(state, ofPause.get());
     }
     return dispatch(state, command);
   }
@@ -169,36 +151,34 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           state instanceof TaskState.Known known
               ? admit(state, retry(known, cause, baseline), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
-      case TaskCommand.NodeEnded ended -> nodeEnded(state, ended);
+      case TaskCommand.NodeEnded ended -> carry(state, attempt.nodeEnded(state, ended, past));
       case TaskCommand.Move(var from, _, var replyTo) ->
-          carry(state, mayRunCutOff(state) ? List.of() : TaskMoves.move(state, from, queue.view()))
+          carry(
+                  state,
+                  attempt.mayRunCutOff(state)
+                      ? List.of()
+                      : TaskMoves.move(state, from, queue.view()))
               .thenReply(replyTo::tell, this::described);
       case TaskCommand.Steer steer ->
           carry(state, Steering.steer(state, steer, queue.view()))
               .thenReply(steer.replyTo()::tell, this::described);
-      case TaskCommand.KeepLog(long attempt, var log, var replyTo) ->
+      case TaskCommand.KeepLog(long number, var log, var replyTo) ->
           Decision.<TaskEvent, TaskState>persistAll(
                   isArchived() || content.isErased()
                       ? List.of()
-                      : KeptFiles.keep(state, attempt, log))
+                      : KeptFiles.keep(state, number, log))
               .thenReply(replyTo::tell, this::described);
       case TaskCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
-      case TaskCommand.LeaseLost lost ->
-          leases.isOurs(lost.lease()) ? replies().leaseLost(state, lost) : Decision.none();
-      case TaskCommand.LeaseOutdated(Lease lease) -> {
-        leases.releaseIfOver(state, lease, origin);
-        yield Rebinding.isHeld(state, lease)
-            ? carry(state, Rebinding.selected(state, queue.view()))
-            : Decision.none();
-      }
-      case TaskCommand.FromInstance(LeaseReply reply) -> replies().fromInstance(state, reply);
+      case TaskCommand.LeaseLost lost -> carry(state, attempt.leaseLost(state, lost));
+      case TaskCommand.LeaseOutdated(Lease lease) ->
+          carry(state, attempt.leaseOutdated(state, lease));
+      case TaskCommand.FromInstance(LeaseReply reply) ->
+          carry(state, attempt.fromInstance(state, reply));
       case TaskCommand.FromRunner(RunnerReport report) -> fromRunner(state, report);
       case TaskCommand.FromWorker(var node, RunnerReport report) ->
-          earlier.ranOn(state, report.attempt(), node)
-              ? fromRunner(state, report)
-              : Decision.none();
-      case TaskCommand.Offer offer -> offers().offered(state, offer);
+          attempt.ranOn(state, report, node) ? fromRunner(state, report) : Decision.none();
+      case TaskCommand.Offer offer -> offered(state, offer);
       case TaskCommand.TryPlace() -> tryPlace(state);
       case TaskCommand.Tick() -> tick(state);
       case TaskCommand.Idle() -> {
@@ -220,12 +200,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   @Override
   protected void recovered(TaskState state) {
-    if (adoption != null) {
-      // A write has failed, and may have stored an adoption or a later pause.
-      adoption = null;
-      memory = new AttemptProgress(0, ports.nanos().getAsLong());
-    }
-    memory.endSilence();
+    attempt.recovered();
     queue.track(state);
     steps.reset(state);
     content.recovered();
@@ -276,7 +251,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private TaskReply described(TaskState state) {
     return state instanceof TaskState.Known known
         ? content.decrypted(
-            TaskDescriptions.describe(known, memory, past, queue, ports.clock().instant()))
+            TaskDescriptions.describe(
+                known, attempt.progress(), past, queue, ports.clock().instant()))
         : new TaskReply.Unknown(task);
   }
 
@@ -288,85 +264,33 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
             .thenReply(command.replyTo()::tell, after -> TaskDescriptions.notOpen(task, after));
   }
 
-  private Decision<TaskEvent, TaskState> nodeEnded(TaskState state, TaskCommand.NodeEnded ended) {
-    Duration silence = memory.silence(ports.nanos().getAsLong());
-    return carry(
-        state,
-        ports
-            .adoptionRules()
-            .nodeEnded(state, ended, past.times().entered(), silence, queue.view()));
-  }
-
-  private boolean mayRunCutOff(TaskState state) {
-    return state instanceof TaskState.Paused paused && adoption != null && adoption.mayRun(paused);
-  }
-
-  private OfferReplies offers() {
-    return new OfferReplies(
-        task, ports, runner, alarms, memory, () -> Optional.ofNullable(adoption), this::carry);
-  }
-
-  private LeaseReplies replies() {
-    return new LeaseReplies(
-        task, ports, context, leases, runner, earlier, alarms, queue, memory, origin, this::carry);
+  private Decision<TaskEvent, TaskState> offered(TaskState state, TaskCommand.Offer command) {
+    if (!attempt.wants(state, command)) {
+      return Decision.reply(command.replyTo()::tell, new TaskReply.Unknown(task));
+    }
+    Optional<List<TaskEvent>> events = attempt.offered(state, command.offer());
+    return events.isEmpty()
+        ? Decision.none()
+        : carry(state, events.get())
+            .thenRun(after -> attempt.offerStored(after, command.offer()))
+            .thenReply(command.replyTo()::tell, this::accepted);
   }
 
   private Decision<TaskEvent, TaskState> fromRunner(TaskState state, RunnerReport report) {
     if (!report.task().equals(task)) {
       return Decision.none();
     }
-    runner.markState(report, state);
-    if (earlier.stopped(report) && state instanceof TaskState.Placed placed) {
-      leases.acquire(placed, memory, origin);
+    attempt.heard(state, report);
+    if (!attempt.isCurrent(report)) {
+      return Decision.persistAll(attempt.stale(state, report));
     }
-    if (report.attempt() != memory.attempt()) {
-      return Decision.persistAll(content.encrypted(report, earlier.stale(state, report)));
-    }
-    if (state instanceof TaskState.Paused paused && adoption != null) {
-      return carry(state, stored(report, adoption.reported(paused, report)));
-    }
-    runner.reported();
-    memory.endSilence();
-    switch (report) {
-      case RunnerReport.Progress progress -> {
-        boolean healthChanged = !Objects.equals(memory.health(), progress.health());
-        if (memory.progress(progress, ports.nanos().getAsLong())
-            && state instanceof TaskState.Running running) {
-          alarms.limit(running.timeLeft());
-        }
-        if (healthChanged) {
-          awaiting.inform(() -> described(state));
-        }
-        if (progress.token() != null && state instanceof TaskState.Running running) {
-          return Decision.persistAll(
-              ports.adoptionRules().declared(running, progress.token(), false));
-        }
+    if (report instanceof RunnerReport.Progress progress && !(state instanceof TaskState.Paused)) {
+      if (attempt.progressed(state, progress)) {
+        awaiting.inform(() -> described(state));
       }
-      case RunnerReport.LogLines _ -> {}
-      case RunnerReport.Cancelled end
-          when end.givenBack()
-              && state instanceof TaskState.Running waits
-              && !waits.cancelling() -> {
-        var target = queue.roomElsewhere(waits, memory, ports.nanos().getAsLong());
-        return carry(state, RoomMoves.givenBack(waits, target));
-      }
-      case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
-      case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}
+      return Decision.persistAll(attempt.declared(state, progress));
     }
-    return carry(state, stored(report, TaskDecisions.report(state, report, queue.view())));
-  }
-
-  private List<TaskEvent> stored(RunnerReport report, List<TaskEvent> events) {
-    var usage = report.usage();
-    return content.encrypted(
-        report,
-        events.stream()
-            .map(
-                event ->
-                    usage != null && event instanceof TaskEvent.Measured end
-                        ? end.with(usage)
-                        : event)
-            .toList());
+    return carry(state, attempt.reported(state, report));
   }
 
   private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {
@@ -384,36 +308,18 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
               task,
               open,
               () ->
-                  past.times().of(open, memory, ports.fleet().current(), ports.clock().instant()));
+                  past.times()
+                      .of(
+                          open,
+                          attempt.progress(),
+                          ports.fleet().current(),
+                          ports.clock().instant()));
     }
   }
 
   private Decision<TaskEvent, TaskState> tick(TaskState state) {
     reportActivity(state);
-    Duration limit = ports.settings().prepareLimit();
-    long now = ports.nanos().getAsLong();
-    if (state instanceof TaskState.Placed placed) {
-      List<TaskEvent> ended = memory.unprepared(placed, limit, queue.view(), now);
-      if (!ended.isEmpty()) {
-        return carry(state, ended);
-      }
-      leases.acquire(placed, memory, origin);
-      leases.renew(placed, memory.leases(placed.needs()));
-    }
-    return state instanceof TaskState.Running running ? tick(running, now) : Decision.none();
-  }
-
-  private Decision<TaskEvent, TaskState> tick(TaskState.Running running, long now) {
-    FleetView view = queue.view();
-    List<TaskEvent> expired = memory.expired(running, ports.settings(), view, now);
-    if (!expired.isEmpty()) {
-      return carry(running, expired);
-    }
-    leases.renew(running, running.leases());
-    runner.watch(running, memory, queue.wantsBack(running, memory, now));
-    List<TaskEvent> selected =
-        memory.lost().isEmpty() ? List.of() : Rebinding.selected(running, view);
-    return selected.isEmpty() ? replies().askForMore(running) : carry(running, selected);
+    return carry(state, attempt.tick(state));
   }
 
   private Decision.Proceed<TaskEvent, TaskState> carry(TaskState before, List<TaskEvent> events) {
@@ -434,24 +340,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (after instanceof TaskState.Ended ended) {
       awaiting.answer(() -> described(ended));
     }
-    if (before instanceof TaskState.Attempting old
-        && !(after instanceof TaskState.Attempting now && now.attempt() == old.attempt())) {
-      runner.close(old, after, memory);
-      leases.releaseAll(old, memory, origin);
-    }
-    if (before instanceof TaskState.Running old
-        && after instanceof TaskState.Running running
-        && old.cancelling() == running.cancelling()) {
-      leases.releaseReplaced(old, running, origin);
-      memory.lost().retain(running.leases());
-      if (!running.leases().equals(old.leases())) {
-        runner.rebound(running, memory);
-      }
-    } else if (after instanceof TaskState.Running running) {
-      memory.lost().retain(running.leases());
-      memory.phaseStarted(ports.nanos().getAsLong());
-      runner.startOrStop(running, memory);
-    }
+    attempt.changed(before, after);
     drive(after);
     if (after instanceof TaskState.Open
         && (before instanceof TaskState.Paused || after instanceof TaskState.Paused)) {
@@ -461,44 +350,20 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   /** Sends the requests and sets the timers that the state needs; safe to repeat. */
   private void drive(TaskState state) {
-    if (!(state instanceof TaskState.Paused)) {
-      adoption = null;
-    }
+    attempt.drive(state);
     switch (state) {
-      case TaskState.Absent ignored -> alarms.absent();
-      case TaskState.Waiting waiting -> {
-        origin = waiting.order().cause();
-        alarms.waiting(TaskDecisions.pause(waiting));
-      }
-      case TaskState.Paused paused -> {
-        origin = paused.order().cause();
-        if (adoption == null) {
-          adoption = new AdoptionSteps(paused, ports, leases, runner, queue);
-        }
-        memory = adoption.grants();
-        alarms.paused();
-      }
-      case TaskState.Attempting current -> {
-        origin = current.order().cause();
-        if (memory.attempt() != current.attempt()) {
-          memory = new AttemptProgress(current.attempt(), ports.nanos().getAsLong());
-        }
-        leases.acquire(current, memory, origin);
-        alarms.attempting();
-        if (current instanceof TaskState.Running running) {
-          alarms.limit(running.timeLeft());
-        }
-      }
+      case TaskState.Absent _ -> alarms.absent();
+      case TaskState.Waiting waiting -> alarms.waiting(TaskDecisions.pause(waiting));
+      case TaskState.Attempting _ -> {}
       case TaskState.Ended ended -> {
-        origin = ended.order().cause();
         steps.reset(ended);
-        alarms.ended(leases.awaitsReply());
+        alarms.ended(attempt.awaitsLease());
       }
     }
     reportActivity(state);
   }
 
   private TaskReply accepted(TaskState state) {
-    return TaskDescriptions.accepted(task, state, memory);
+    return TaskDescriptions.accepted(task, state, attempt.progress());
   }
 }

@@ -17,12 +17,12 @@
  *
  * <p>Without failures, a task stores four events in three writes: {@code Submitted} with {@code
  * Placed}, {@code Running} once every lease is granted and before the runner is started, and the
- * outcome. Preparation, progress and log lines stay in memory.
+ * outcome. Preparation and progress stay in memory.
  *
  * <p>{@link io.mycelium.actors.task.TaskDecisions} and {@link
  * io.mycelium.actors.placement.Placement} decide, as pure functions; {@link
- * io.mycelium.actors.task.TaskActor} persists events, sends requests and resumes open work after a
- * recovery.
+ * io.mycelium.actors.task.TaskActor} persists events and resumes open work after a recovery. Its
+ * {@code CurrentAttempt} talks to the instances and the runner.
  */
 @NullMarked
 package io.mycelium.actors.task;
