@@ -110,6 +110,13 @@ public sealed interface TaskOrigin {
     private static final DateTimeFormatter DUE =
         DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmm'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    /**
+     * The id {@code schedule.NAME}, which stands for a whole schedule, for example in an erasure.
+     */
+    public static TaskId idOf(String schedule) {
+      return new TaskId("schedule." + schedule);
+    }
+
     /** The run that is due at a time. */
     public static ScheduledRun at(String schedule, Instant due) {
       return new ScheduledRun(schedule, DUE.format(due));
@@ -154,17 +161,27 @@ public sealed interface TaskOrigin {
 
   /** A replica of a service: {@code service.NAME.N}. */
   record Replica(String service, long number) implements Endless {
+    /** The id {@code service.NAME}, which stands for all replicas, for example in a policy. */
+    public static TaskId idOf(String service) {
+      return new TaskId("service." + service);
+    }
+
     @Override
     public TaskId task() {
-      return new TaskId("service." + service + "." + number);
+      return new TaskId(idOf(service) + "." + number);
     }
   }
 
   /** The task of a resident on one node: {@code resident.NAME.N}. */
   record Resident(String resident, long number) implements Endless {
+    /** The id {@code resident.NAME}, which stands for all its tasks, for example in a policy. */
+    public static TaskId idOf(String resident) {
+      return new TaskId("resident." + resident);
+    }
+
     @Override
     public TaskId task() {
-      return new TaskId("resident." + resident + "." + number);
+      return new TaskId(idOf(resident) + "." + number);
     }
   }
 

@@ -8,7 +8,6 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.ShardedInstances;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.extension.Extension;
@@ -135,6 +134,6 @@ final class Preloader {
   }
 
   private static LeaseHolder holder(PromotionStarted promotion) {
-    return new LeaseHolder(new TaskId(Roles.PRELOAD_HOLDER + promotion.term()), 1);
+    return Roles.preloadHolder(promotion.term());
   }
 }

@@ -4,6 +4,8 @@ import io.mycelium.actors.fleet.FleetEvent.PromotionStarted;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.witness.WitnessChain;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,7 @@ public record Roles(
     Map<NodeId, Candidacy> candidacies,
     WitnessChain witnesses) {
   /** With the term of a promotion, the task id under which it holds leases. No such task exists. */
-  public static final String PRELOAD_HOLDER = "fleet.promotion-";
+  private static final String PRELOAD_HOLDER = "fleet.promotion-";
 
   /** The roles of a new fleet. */
   public static final Roles EMPTY =
@@ -121,5 +123,15 @@ public record Roles(
     Map<NodeId, Candidacy> more = new HashMap<>(candidacies);
     more.put(node, candidacy);
     return new Roles(wanted, promotion, more, witnesses);
+  }
+
+  /** The holder of the leases by which the promotion of this term loads components. */
+  static LeaseHolder preloadHolder(long term) {
+    return new LeaseHolder(new TaskId(PRELOAD_HOLDER + term), 1);
+  }
+
+  /** Whether an id is that of a promotion's lease holder. */
+  public static boolean isPreloadHolder(TaskId id) {
+    return id.value().startsWith(PRELOAD_HOLDER);
   }
 }

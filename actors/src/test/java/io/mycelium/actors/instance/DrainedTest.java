@@ -100,7 +100,8 @@ class DrainedTest {
   void lease_onADrainedNode_isGrantedToTheNodeItself() {
     drained.set(true);
 
-    assertThat(acquire(LeaseHolder.OF_CORE + "1")).isInstanceOf(LeaseVerdict.Grant.class);
+    assertThat(acquire(LeaseHolder.ofCore("1").task().value()))
+        .isInstanceOf(LeaseVerdict.Grant.class);
   }
 
   @Test

@@ -366,10 +366,10 @@ final class CauseChain {
     placements.forEach(placed -> steps.add(placed, Sentences.ofTask(task.value(), placed)));
     if (state instanceof TaskState.Absent) {
       notes.add(
-          task.value().startsWith(Roles.PRELOAD_HOLDER)
+          Roles.isPreloadHolder(task)
               ? "%s is a promotion of this node; 'mycelium audit why node' explains it."
                   .formatted(task)
-              : task.value().startsWith(LeaseHolder.OF_CORE)
+              : LeaseHolder.isCore(task)
                   ? "%s is this node, which needed the component for the security policy or a request."
                       .formatted(task)
                   : "This log has no events of task %s.".formatted(task));

@@ -175,7 +175,7 @@ public final class LeaseDecisions {
    */
   private Optional<LeaseVerdict> refusedByDrain(ComponentState state, LeaseHolder holder) {
     return drained.getAsBoolean()
-            && !holder.isCore()
+            && !LeaseHolder.isCore(holder.task())
             && state.attemptOf(holder.task()) != holder.attempt()
             && !releases.servesData(id.component())
         ? Optional.of(

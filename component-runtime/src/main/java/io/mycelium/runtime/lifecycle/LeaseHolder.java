@@ -13,7 +13,7 @@ public record LeaseHolder(TaskId task, long attempt) {
   /**
    * The prefix of the ids under which a node itself leases security-services; no such tasks exist.
    */
-  public static final String OF_CORE = "fleet.security-";
+  private static final String OF_CORE = "fleet.security-";
 
   /** The attempt of a shared lease. A user may choose any id, but no task gets this far. */
   private static final long SHARED_ATTEMPT = Integer.MAX_VALUE;
@@ -36,8 +36,13 @@ public record LeaseHolder(TaskId task, long attempt) {
     return attempt == SHARED_ATTEMPT;
   }
 
-  /** Whether the node itself is the holder. */
-  boolean isCore() {
-    return task.value().startsWith(OF_CORE);
+  /** The holder of a lease that a node takes for itself. */
+  public static LeaseHolder ofCore(String name) {
+    return new LeaseHolder(new TaskId(OF_CORE + name), 1);
+  }
+
+  /** Whether an id is that of a node as a holder. */
+  public static boolean isCore(TaskId id) {
+    return id.value().startsWith(OF_CORE);
   }
 }

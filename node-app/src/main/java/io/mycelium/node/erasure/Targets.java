@@ -214,7 +214,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
    * {@code all} as for a task.
    */
   Target schedule(ScheduleName schedule, boolean all) {
-    TaskId id = new TaskId("schedule." + schedule);
+    TaskId id = TaskOrigin.ScheduledRun.idOf(schedule.value());
     Predicate<String> isRun = run -> scheduleOf(run).filter(schedule.value()::equals).isPresent();
     Predicate<String> isCheck = task -> ScheduleName.ofCheck(task).equals(Optional.of(schedule));
     List<JobPlan> rules = events.plans(schedule);

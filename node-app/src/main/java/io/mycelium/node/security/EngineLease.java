@@ -6,7 +6,6 @@ import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Protocol;
@@ -96,8 +95,7 @@ public final class EngineLease {
   }
 
   private Lease acquire(long start) throws IOException, InterruptedException {
-    String id = LeaseHolder.OF_CORE + UUID.randomUUID();
-    LeaseHolder holder = new LeaseHolder(new TaskId(id), 1);
+    LeaseHolder holder = LeaseHolder.ofCore(UUID.randomUUID().toString());
     while (true) {
       Duration waited = Duration.ofNanos(nanos.getAsLong() - start);
       LeaseReply reply = ask(holder);

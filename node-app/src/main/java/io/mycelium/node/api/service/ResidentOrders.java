@@ -1,6 +1,7 @@
 package io.mycelium.node.api.service;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentActor;
@@ -166,7 +167,7 @@ public final class ResidentOrders implements Listing {
   public Outcome restart(ResidentName name, RuleChecks checks, Principal who) {
     if (asking.untilAnswered(ResidentActor.KEY, name.value(), ResidentCommand.Describe::new)
         instanceof ResidentReply.Description resident) {
-      checks.checkAllowed("resident." + name, resident.rule(), who);
+      checks.checkAllowed(TaskOrigin.Resident.idOf(name.value()), resident.rule(), who);
     }
     Cause cause = Cause.of(who.name(), "restart-resident");
     return send(name, replyTo -> new ResidentCommand.Restart(cause, replyTo));

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.service;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.service.ServiceName;
@@ -38,21 +39,21 @@ public final class RuleChecks {
   /** Checks a resident. */
   public void check(ResidentName name, ResidentRule rule, Principal who) {
 
-    checkTasks("resident." + name, rule, who);
+    checkTasks(TaskOrigin.Resident.idOf(name.value()), rule, who);
   }
 
   /** Checks a service, but not its port. */
   public void check(ServiceName name, ServiceRule rule, Principal who) {
 
     ResidentRule tasks = rule.tasks();
-    checkTasks("service." + name, tasks, who);
+    checkTasks(TaskOrigin.Replica.idOf(name.value()), tasks, who);
     residents
         .release(tasks)
         .ifPresent(release -> checkOperation(release.declaration(), tasks.work().operation()));
   }
 
   /** Checks that the principal may start the tasks of a rule, which would have this id. */
-  void checkAllowed(String id, ResidentRule rule, Principal who) {
+  void checkAllowed(TaskId id, ResidentRule rule, Principal who) {
     if (!who.mayUse(rule.component().value())) {
       throw new ApiException(
           ApiError.FORBIDDEN,
@@ -60,10 +61,10 @@ public final class RuleChecks {
               .formatted(who.name(), String.join(", ", who.components())));
     }
     NetworkTask body = new NetworkTask.RunComponent(rule.component(), rule.range(), rule.work());
-    policy.refusal(new TaskId(id), body, who).ifPresent(Outcome::orThrow);
+    policy.refusal(id, body, who).ifPresent(Outcome::orThrow);
   }
 
-  private void checkTasks(String id, ResidentRule rule, Principal who) {
+  private void checkTasks(TaskId id, ResidentRule rule, Principal who) {
     residents.unreleased(rule).ifPresent(Outcome::orThrow);
     checkAllowed(id, rule, who);
   }

@@ -2,6 +2,7 @@ package io.mycelium.node.api.service;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.HybridClock;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.service.Scaling;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
@@ -169,7 +170,7 @@ public final class ServiceOrders {
 
   /** Begins to replace all replicas of a service. */
   public Resource restart(ServiceName name, Principal who) {
-    checks.checkAllowed("service." + name, described(name).rule().tasks(), who);
+    checks.checkAllowed(TaskOrigin.Replica.idOf(name.value()), described(name).rule().tasks(), who);
     Cause cause = cause(who, "restart-service");
     return order(name, replyTo -> new ServiceCommand.Restart(cause, replyTo));
   }
@@ -184,7 +185,8 @@ public final class ServiceOrders {
     if (!(reply instanceof ServiceReply.Earlier(var earlier))) {
       throw refusal(name, reply);
     }
-    checks.checkAllowed("service." + name, earlier.onNodesOf(earlier.tasks()), who);
+    checks.checkAllowed(
+        TaskOrigin.Replica.idOf(name.value()), earlier.onNodesOf(earlier.tasks()), who);
     Cause cause = cause(who, "roll-back-service");
     return order(name, replyTo -> new ServiceCommand.RollBack(earlier.revision(), cause, replyTo));
   }

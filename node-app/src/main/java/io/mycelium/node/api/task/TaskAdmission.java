@@ -1,5 +1,6 @@
 package io.mycelium.node.api.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -38,7 +39,9 @@ public record TaskAdmission(PolicyGate gate, PolicyFacts facts, EntityClient ask
 
   public Optional<Outcome> refusal(ResidentOrder order, Principal who) {
     return ask(
-        "resident." + order.name(), () -> Optional.of(TaskBodies.ofResident(order.task())), who);
+        TaskOrigin.Resident.idOf(order.name().value()).value(),
+        () -> Optional.of(TaskBodies.ofResident(order.task())),
+        who);
   }
 
   private Optional<Outcome> ask(String id, Supplier<Optional<NetworkTask>> task, Principal who) {
