@@ -6,12 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.TestContent;
 import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Entry;
 import io.mycelium.distribution.bundle.TestBundles;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.delta.OlderContent;
+import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.TestKeys;
+import io.mycelium.distribution.trust.TrustView;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -492,6 +498,37 @@ class FileReuseTest {
   private static void truncate(Path file, long bytes) throws IOException {
     try (RandomAccessFile open = new RandomAccessFile(TestContent.writable(file).toFile(), "rw")) {
       open.setLength(bytes);
+    }
+  }
+
+  @Test
+  void release_asItIsWritten_hasTheFilesInCommonThatItsPublisherDidNotChange() throws IOException {
+    String library = "library ".repeat(40_000);
+    VerifiedManifest old = signed("1.0.0", Map.of("app.jar", "old", "lib/library.jar", library));
+    VerifiedManifest next =
+        signed(
+            "1.1.0",
+            Map.of("app.jar", "this one is longer", "lib/library.jar", library, "NOTICE", "n"));
+    byte[] bytes = ("old" + library).getBytes(StandardCharsets.UTF_8);
+    CacheLimits limits = new CacheLimits(1 << 20, 0, 10, 64 << 20, 64 << 20, Duration.ofHours(1));
+
+    try (ComponentDiskCache own = new ComponentDiskCache(folder.resolve("own"), limits)) {
+      new TestContent(ContentLayout.of(old.manifest()), bytes).storeIn(own, old.envelope());
+      try (Partial partial = own.begin(next)) {
+        assertThat(partial.reusedBytes()).isEqualTo(library.length());
+        assertThat(partial.missingBytes()).isEqualTo("nthis one is longer".length());
+      }
+    }
+  }
+
+  private VerifiedManifest signed(String version, Map<String, String> texts) throws IOException {
+    Path bundle =
+        TestBundles.write(
+            folder, TestBundles.declaration("acme.app", version), texts, TestKeys.PUBLISHER);
+    try (BundleReader reader = BundleReader.open(bundle)) {
+      return ComponentSignatureVerifier.verify(
+          reader.envelope(),
+          TrustView.of(new NamePattern("acme.*"), TestKeys.PUBLISHER.publicKeys()));
     }
   }
 }
