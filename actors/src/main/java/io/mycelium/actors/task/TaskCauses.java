@@ -19,8 +19,7 @@ public final class TaskCauses {
 
   /**
    * The cause of the events of a runner's report, whose command tells the hidden input of a
-   * success. A new field of the event would be lost while the version gate is closed or not yet
-   * known.
+   * success. A new field of the event would be lost while a node of the previous version runs.
    */
   public static Cause ofReport(RunnerReport report, Cause origin) {
     return origin.withCommand(

@@ -20,7 +20,10 @@ public @interface EventType {
   /** From 1; raised when the fields change. */
   int version() default 1;
 
-  /** The version of an {@code Extensible} event without its added fields; 0 for other events. */
+  /**
+   * The oldest version that lacks only {@code Added} fields, and so is read without an upcast; 0 if
+   * that is the latest one.
+   */
   int baseVersion() default 0;
 
   /**

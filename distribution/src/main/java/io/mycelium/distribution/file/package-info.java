@@ -8,9 +8,9 @@
  * presents a file to the swarm and the data plane as content in chunks, like a bundle. {@code
  * FileChecks} detects damaged copies, and {@code SharedForces} is the group commit of small files.
  *
- * <p>A <em>huge</em> file has more than 10 GiB. Nodes before 0.4.0 refuse its size, so {@code
- * FileQuota.admit} asks the version gate. It may have more chunks than the swarm handles, so it is
- * downloaded in order into {@code FileUploads}, and the digests of its chunks travel in pages.
+ * <p>A <em>huge</em> file has more than 10 GiB. It may have more chunks than the swarm handles, so
+ * it is downloaded in order into {@code FileUploads}, and the digests of its chunks travel in
+ * pages.
  */
 @NullMarked
 package io.mycelium.distribution.file;
