@@ -40,7 +40,7 @@ public final class SharedItems {
    */
   public Launch launch(JobState job, int item, PlainItems items) {
     if (items.isErased(item)) {
-      return Launches.refused(PlanKeys.erased());
+      return LaunchRules.refused(PlanKeys.erased());
     }
     Recipe recipe = Objects.requireNonNull(job.plan().recipe());
     Submitter by = job.submitter();
@@ -67,7 +67,7 @@ public final class SharedItems {
       owners.require(by, ApiError.UNAVAILABLE, "cancel the job and retry it");
       return tasks.obtain(asker, key, work, name.task(item)).launch();
     } catch (ApiException e) {
-      return Launches.refused(e);
+      return LaunchRules.refused(e);
     }
   }
 

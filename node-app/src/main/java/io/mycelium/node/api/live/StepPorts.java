@@ -37,6 +37,7 @@ import io.mycelium.fleet.routes.StepsApi;
 import io.mycelium.fleet.routes.UsageApi;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.job.FollowedJobs;
+import io.mycelium.node.api.job.LaunchRules;
 import io.mycelium.node.api.job.Launches;
 import io.mycelium.node.api.job.StepAdmission;
 import io.mycelium.node.api.reuse.RunRecords;
@@ -127,7 +128,7 @@ public final class StepPorts {
       String message = String.valueOf(e.getCause() == null ? e : e.getCause().getMessage());
       throw switch (e.getCause()) {
         case null -> e;
-        case ApiException refusal when Launches.refused(refusal).hasEnded() ->
+        case ApiException refusal when LaunchRules.refused(refusal).hasEnded() ->
             new IllegalArgumentException(message);
         case FileStoreException failure
             when failure.reason() != FileStoreException.Reason.UNAVAILABLE ->
@@ -341,7 +342,7 @@ public final class StepPorts {
       try {
         found = taken.get();
       } catch (ApiException e) {
-        return status(Launches.refused(e), "", false, List.of());
+        return status(LaunchRules.refused(e), "", false, List.of());
       }
       StoredTask task = found.events();
       List<Entry> outputs = List.of();
