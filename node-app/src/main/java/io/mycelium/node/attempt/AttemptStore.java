@@ -78,18 +78,12 @@ public final class AttemptStore {
   private final Path root;
   private final FileStore files;
   private final InputCopies copies;
-  private final Runnable gate;
 
-  /**
-   * Gives attempts their folders below {@code root}.
-   *
-   * @param gate throws a {@link FileStoreException} while some node can't read events with files
-   */
-  public AttemptStore(Path root, FileStore files, InputCopies copies, Runnable gate) {
+  /** Gives attempts their folders below {@code root}. */
+  public AttemptStore(Path root, FileStore files, InputCopies copies) {
     this.root = root;
     this.files = files;
     this.copies = copies;
-    this.gate = gate;
   }
 
   /**
@@ -299,7 +293,6 @@ public final class AttemptStore {
         wait
             ? step -> FileRetries.run(FileWaits.OUTPUTS, step, text -> steps.progress(1, text))
             : Runnable::run;
-    run.accept(gate);
     List<TaskFile> outputs = new ArrayList<>();
     for (List<String> names :
         found.keySet().stream().gather(Gatherers.windowFixed(ADDED_AT_ONCE)).toList()) {
@@ -307,7 +300,6 @@ public final class AttemptStore {
       steps.progress(1, step);
       List<Path> paths = names.stream().map(found::get).toList();
       Progress bytes = inSteps(message -> steps.progress(1, step + message));
-      // A huge file passes the version gate, which may have to be waited for.
       run.accept(
           () -> {
             Iterator<StoredFile> added = addOutputs(task, paths, mayMove, bytes).iterator();
@@ -398,7 +390,6 @@ public final class AttemptStore {
 
   /** Stores a file on two nodes; {@code added} gets its digest before the second copy is made. */
   TaskFile keep(String claimant, String name, Path file, Consumer<Digest> added) {
-    gate.run();
     StoredFile stored = files.add(file);
     files.claims().addOutputs(claimant, List.of(stored));
     added.accept(stored.digest());

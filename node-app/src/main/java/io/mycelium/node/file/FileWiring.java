@@ -67,7 +67,7 @@ public final class FileWiring {
             files, uploads, limits, references::ofOpenWork, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
 
-    this.attempts = local.attempts(files, () -> {});
+    this.attempts = local.attempts(files);
   }
 
   private ReferenceReader referencesWith(Function<StoredFile, byte[]> lists) {

@@ -66,12 +66,11 @@ public record LocalFiles(
         new FleetFiles(peers, new FileFetcher(peers, downloads, sources)));
   }
 
-  /** The files of this node's attempts; {@code gate} throws while none may be stored. */
-  public AttemptStore attempts(FileStore store, Runnable gate) {
+  /** The files of this node's attempts. */
+  public AttemptStore attempts(FileStore store) {
     return new AttemptStore(
         context.folders().attempts(),
         store,
-        new InputCopies(FreeSpace.ofFileSystem(), limits.keepFreeBytes()),
-        gate);
+        new InputCopies(FreeSpace.ofFileSystem(), limits.keepFreeBytes()));
   }
 }

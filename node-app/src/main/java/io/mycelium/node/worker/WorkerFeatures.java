@@ -162,7 +162,7 @@ final class WorkerFeatures implements AutoCloseable {
   private ActorRef<NodeAgent.Command> startAgent(long incarnation) {
     LinkFacilities remote = new LinkFacilities(link.calls(), offline.orders());
     // A fleet takes workers only when all its nodes read events with files.
-    AttemptStore attempts = agent.files().attempts(files, () -> {});
+    AttemptStore attempts = agent.files().attempts(files);
     AgentAssembly.Ports ports =
         new AgentAssembly.Ports(
             card.client(),

@@ -36,8 +36,7 @@ class BatchAttemptTest {
     var files = new OneDisk(new FileFolder(root.resolve("files"), limits, _ -> 1L << 40, clock));
     var logs = new LogFolder(root.resolve("logs"), new LogSettings(1 << 20, 16 << 20, DAY), clock);
     var store =
-        new AttemptStore(
-            root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0), () -> {});
+        new AttemptStore(root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0));
     var holder = new LeaseHolder(new TaskId("job.j.1-2"), 1);
     var items = List.of(new Batch.Member(1, null), new Batch.Member(2, null));
     AttemptSpec spec =

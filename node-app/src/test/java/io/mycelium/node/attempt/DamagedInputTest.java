@@ -66,8 +66,7 @@ class DamagedInputTest {
             new LogSettings(1 << 20, 16 << 20, Duration.ofDays(1)),
             InstantSource.system());
     this.store =
-        new AttemptStore(
-            root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0), () -> {});
+        new AttemptStore(root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0));
   }
 
   private TaskFile stored(String name, int sizeBytes) throws IOException {

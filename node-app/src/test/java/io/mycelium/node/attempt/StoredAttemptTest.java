@@ -10,7 +10,6 @@ import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
-import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.erasure.LocalErasure;
 import io.mycelium.node.log.LogFolder;
@@ -74,23 +73,22 @@ class StoredAttemptTest {
 
   private boolean erasable;
 
-  private void start(List<TaskFile> inputs, Runnable gate) {
+  private void start(List<TaskFile> inputs) {
     SlotTasks slot =
         spec -> {
           program = spec.listener();
           return RunningTask.of(ran, () -> {});
         };
     AttemptSpec spec = Heard.spec(ATTEMPT, new byte[0], inputs, erasable);
-    runner = new Heard(spec, StoredAttempt.Inputs.COPIED, store(gate), logs.open(ATTEMPT), slot);
+    runner = new Heard(spec, StoredAttempt.Inputs.COPIED, store(), logs.open(ATTEMPT), slot);
   }
 
   private Heard runner() {
     return Objects.requireNonNull(runner);
   }
 
-  private AttemptStore store(Runnable gate) {
-    return new AttemptStore(
-        root.resolve("attempts"), files, new InputCopies(_ -> freeBytes, 0), gate);
+  private AttemptStore store() {
+    return new AttemptStore(root.resolve("attempts"), files, new InputCopies(_ -> freeBytes, 0));
   }
 
   /** One turn of the node's timers; returns the standard output that the task has recorded. */
@@ -107,10 +105,10 @@ class StoredAttemptTest {
             recorded.add(file);
           }
         };
-    LateStdouts stdouts = new LateStdouts(logs, store(() -> {}), tasks);
+    LateStdouts stdouts = new LateStdouts(logs, store(), tasks);
     stdouts.run();
     assertThat(recorded).as("before the log is recorded").isEmpty();
-    logs.recover(new LateLogs(store(() -> {}), tasks));
+    logs.recover(new LateLogs(store(), tasks));
     stdouts.run();
     stdouts.run();
     assertThat(files.claimOwners()).filteredOn("late t"::equals).hasSameSizeAs(recorded);
@@ -149,12 +147,12 @@ class StoredAttemptTest {
   }
 
   private void startAndPrint(String text) throws IOException {
-    start(List.of(), () -> {});
+    start(List.of());
     print(text);
   }
 
-  private void startWithOutput(Runnable gate) throws IOException {
-    start(List.of(), gate);
+  private void startWithOutput() throws IOException {
+    start(List.of());
     Files.writeString(new AttemptFolders(folder).outputs().resolve("out"), "text");
   }
 
@@ -171,7 +169,7 @@ class StoredAttemptTest {
   @Test
   void outputs_thatWaitForTheirSecondCopy_stayClaimedOnABusyNode() throws IOException {
     files.alone = true;
-    start(List.of(), () -> {});
+    start(List.of());
     Files.writeString(
         Files.createDirectories(new AttemptFolders(folder).outputs()).resolve("a"), "a");
     ran.complete(AttemptResult.succeeded(new byte[0]));
@@ -187,7 +185,7 @@ class StoredAttemptTest {
 
   @Test
   void log_isClaimedForItsTask() {
-    start(List.of(), () -> {});
+    start(List.of());
     program.log("a line");
     ran.complete(AttemptResult.succeeded(new byte[0]));
     assertThat(end()).isEqualTo("succeeded");
@@ -197,7 +195,7 @@ class StoredAttemptTest {
 
   @Test
   void outputs_stayClaimedForTheirTask_afterTheReport() throws IOException {
-    startWithOutput(() -> {});
+    startWithOutput();
     ran.complete(AttemptResult.succeeded(new byte[0]));
     assertThat(end()).isEqualTo("succeeded");
 
@@ -206,7 +204,7 @@ class StoredAttemptTest {
 
   @Test
   void attempt_withoutFilesAndLines_endsAtOnceAndWritesNothing() {
-    start(List.of(), () -> {});
+    start(List.of());
     ran.complete(AttemptResult.succeeded(new byte[0]));
 
     assertThat(runner().end).isCompletedWithValue("succeeded");
@@ -220,13 +218,13 @@ class StoredAttemptTest {
   void failure_saysWhetherTheNodeLackedRoom(String step) throws IOException {
     freeBytes = step.equals("none") ? freeBytes : step.equals("operation") ? 0 : 1;
     switch (step) {
-      case "input" -> start(List.of(new TaskFile("in", 2, Digest.of(new byte[2]))), () -> {});
+      case "input" -> start(List.of(new TaskFile("in", 2, Digest.of(new byte[2]))));
       case "output" -> {
-        startWithOutput(() -> {});
+        startWithOutput();
         ran.complete(AttemptResult.succeeded(new byte[0]));
       }
       default -> {
-        start(List.of(), () -> {});
+        start(List.of());
         ran.complete(AttemptResult.failed("no"));
       }
     }
@@ -238,7 +236,7 @@ class StoredAttemptTest {
   @Test
   void failure_ofAnErasableTask_storesNoOutputs() throws IOException {
     erasable = true;
-    startWithOutput(() -> {});
+    startWithOutput();
     ran.complete(AttemptResult.failed("no"));
 
     assertThat(end()).contains("no");
@@ -432,7 +430,7 @@ class StoredAttemptTest {
   @Test
   void success_waitsForTheSecondCopy() throws IOException {
     files.alone = true;
-    startWithOutput(() -> {});
+    startWithOutput();
     ran.complete(AttemptResult.succeeded(new byte[0]));
     awaitWait();
     assertThat(runner().end).isNotDone();
@@ -448,7 +446,7 @@ class StoredAttemptTest {
   @Test
   void cancel_endsTheWaitForTheSecondCopy() throws IOException {
     files.alone = true;
-    startWithOutput(() -> {});
+    startWithOutput();
     ran.complete(AttemptResult.succeeded(new byte[0]));
     awaitWait();
 
@@ -458,25 +456,21 @@ class StoredAttemptTest {
   }
 
   @Test
-  void closedGate_failsAnAttemptWithOutputs_andNamesNoFile() throws IOException {
-    startWithOutput(
-        () -> {
-          throw new FileStoreException(FileStoreException.Reason.INVALID, "too old");
-        });
-    program.log("line");
+  void outputs_thatCannotBeStored_failTheAttempt_andAreNotNamed() throws IOException {
+    freeBytes = 1;
+    startWithOutput();
 
     ran.complete(AttemptResult.succeeded(new byte[0]));
 
-    assertThat(end()).isEqualTo("[outputs-not-stored] too old");
+    assertThat(end()).startsWith("[outputs-not-stored] ");
     assertThat(runner().outputs()).isEmpty();
-    assertThat(runner().result().log()).isNull();
   }
 
   @Test
   void missingInput_failsTheAttempt_andLeavesNoOtherInput() throws IOException {
     TaskFile present = TaskFile.of("a", files.add(Files.writeString(root.resolve("a"), "a")));
 
-    start(List.of(present, new TaskFile("b", 1, Digest.of(new byte[1]))), () -> {});
+    start(List.of(present, new TaskFile("b", 1, Digest.of(new byte[1]))));
 
     assertThat(end()).isEqualTo("[inputs-unavailable] absent");
   }
