@@ -124,7 +124,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       limits = null;
       slot.claim().release();
       if (!attempt.isCheck() && !resumes) {
-        slot.queue().release(slot.memoryBytes());
+        slot.queue().ended(this, slot.memoryBytes());
       }
       watchState();
       TaskOutcome end = killAtNanos == null ? outcome : new TaskOutcome.Cancelled();
@@ -206,11 +206,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   private TaskOutcome start(ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    try (StartPace.Place _ = attempt.isCheck() ? null : slot.queue().pace().enter()) {
-      return killAtNanos == null
-          ? supervise(AttemptProcess.start(slot, attempt, folders, supervision), folders)
-          : new TaskOutcome.Cancelled();
-    }
+    return killAtNanos == null
+        ? supervise(AttemptProcess.start(slot, attempt, folders, supervision), folders)
+        : new TaskOutcome.Cancelled();
   }
 
   /** Runs items for as long as their sandbox can be used again; returns the outcome of the last. */

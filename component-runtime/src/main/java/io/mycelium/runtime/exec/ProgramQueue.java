@@ -2,9 +2,12 @@ package io.mycelium.runtime.exec;
 
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.FairLine;
 import io.mycelium.distribution.Lane;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,14 +18,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Starts the attempts of a node as the count, the memory and their exclusive devices allow. They
- * start in the order of a {@link FairLine}, except that one that fits may pass one that does not.
+ * Starts the attempts of a node as the count, the memory, their exclusive devices and the pace
+ * allow. They start in the order of a {@link FairLine}, except that one that fits may pass one that
+ * does not.
  */
 final class ProgramQueue {
   /** What an attempt needs besides its place. */
   record Need(long memoryBytes, DeviceLocks.Claim devices) {}
 
+  /**
+   * Limits how many young programs run at once. Short programs that crowd the processors would all
+   * last long enough to be watched and measured, which costs more than they do. An older program
+   * does not count, so a start waits only briefly.
+   */
+  record Pace(int most, Duration youth) {
+    /** Two for each processor: one runs while the other waits for the kernel or the disk. */
+    static final Pace OF_NODE =
+        new Pace(2 * Runtime.getRuntime().availableProcessors(), SupervisedProcess.YOUNG);
+  }
+
+  private static final Duration PACE_POLL = Duration.ofMillis(10);
+
   private final ProgramSettings settings;
+  private final Pace pace;
   private final Executor threads;
 
   /** The waiting attempts. Their leases bound their number. */
@@ -33,23 +51,22 @@ final class ProgramQueue {
 
   private final FairLine<Runnable> line = new FairLine<>();
 
-  /** Two for each processor: one runs while the other waits for the kernel or the disk. */
-  private final StartPace pace =
-      new StartPace(2 * Runtime.getRuntime().availableProcessors(), SupervisedProcess.YOUNG);
+  /** The waiting attempts that only the pace holds back, with the receivers of another reason. */
+  private final Map<Runnable, Consumer<String>> due = new LinkedHashMap<>();
 
-  private boolean isPolling;
+  /** The attempts that count for the pace, until their end or that of their youth. */
+  private final Map<Runnable, Deadline> young = new HashMap<>();
+
+  private Deadline nextPoll = Deadline.after(Duration.ZERO);
   private int maxRunning;
   private int running;
   private long reservedBytes;
 
-  ProgramQueue(ProgramSettings settings, Executor threads) {
+  ProgramQueue(ProgramSettings settings, Pace pace, Executor threads) {
+    this.pace = pace;
     this.settings = settings;
     this.threads = threads;
     this.maxRunning = settings.maxRunning();
-  }
-
-  StartPace pace() {
-    return pace;
   }
 
   synchronized void limit(int most) {
@@ -58,20 +75,38 @@ final class ProgramQueue {
   }
 
   /**
-   * Runs an attempt now or later; at its end it must release its devices and call {@link #release}.
+   * Runs an attempt now or later; at its end it must release its devices and call {@link #ended}.
    *
-   * @param waits is told the reason, before the attempt runs, if it has to wait
+   * @param waits is told the reason, before the attempt runs, if it has to wait for more than the
+   *     pace
    */
   synchronized void add(
       Runnable attempt, Need need, int priority, Lane lane, Consumer<String> waits) {
     waiting.put(attempt, need);
     line.add(attempt, priority, lane, 0);
+    due.put(attempt, waits);
     startWhatFits();
-    if (waiting.containsKey(attempt)) {
-      waits.accept(
-          "not started: "
-              + busy.getOrDefault(need.devices().offers(), obstacle(need.memoryBytes())));
+    if (due.containsKey(attempt)
+        && (promised() > maxRunning || promisedBytes() > settings.totalMemoryBytes())) {
+      due.remove(attempt);
+      tell(attempt, waits);
     }
+  }
+
+  /** How many attempts run, or will in a moment. */
+  private int promised() {
+    return running + due.size();
+  }
+
+  private long promisedBytes() {
+    return reservedBytes
+        + due.keySet().stream().mapToLong(each -> needOf(each).memoryBytes()).sum();
+  }
+
+  private void tell(Runnable attempt, Consumer<String> waits) {
+    Need need = needOf(attempt);
+    waits.accept(
+        "not started: " + busy.getOrDefault(need.devices().offers(), obstacle(need.memoryBytes())));
   }
 
   private String obstacle(long memoryBytes) {
@@ -80,16 +115,16 @@ final class ProgramQueue {
       return "its operation asks for %s, and the programs of this node have %s: lower 'memory' in component.yaml, or raise mycelium.programs.total-memory"
           .formatted(mebibytes(memoryBytes), total);
     }
-    return running >= maxRunning
-        ? "the node runs %d programs (mycelium.programs.max-running)".formatted(running)
+    return promised() >= maxRunning
+        ? "the node runs %d programs (mycelium.programs.max-running)".formatted(promised())
         : "other programs have %s of %s (mycelium.programs.total-memory)"
-            .formatted(mebibytes(reservedBytes), total);
+            .formatted(mebibytes(promisedBytes()), total);
   }
 
   /** The memory with which one more attempt would start at once, and pass none that waits. */
   synchronized long freeBytes() {
-    return running < maxRunning && waiting.isEmpty()
-        ? settings.totalMemoryBytes() - reservedBytes
+    return promised() < maxRunning && waiting.size() == due.size()
+        ? Math.max(0, settings.totalMemoryBytes() - promisedBytes())
         : 0;
   }
 
@@ -102,40 +137,58 @@ final class ProgramQueue {
   /** Removes an attempt; false if it has started. */
   synchronized boolean remove(Runnable attempt) {
     line.remove(attempt);
+    due.remove(attempt);
     return waiting.remove(attempt) != null;
   }
 
   /** Gives back the room of an attempt whose processes have exited. */
+  synchronized void ended(Runnable attempt, long memoryBytes) {
+    young.remove(attempt);
+    release(memoryBytes);
+  }
+
+  /** Gives back the room of {@link #reserve}. */
   synchronized void release(long memoryBytes) {
     running--;
     reservedBytes -= memoryBytes;
     startWhatFits();
   }
 
-  private void startWhatFits() {
+  private synchronized void startWhatFits() {
     busy.clear();
+    young.values().removeIf(Deadline::isOver);
     boolean isDone;
     do {
       isDone = startUntilOneIsBusy();
     } while (!isDone);
+    if (young.size() >= pace.most() && !waiting.isEmpty()) {
+      pollWithin(PACE_POLL);
+      return;
+    }
+    // The pace has a place, so all that still wait lack something else.
+    Map<Runnable, Consumer<String>> held = new LinkedHashMap<>(due);
+    due.clear();
+    held.forEach(this::tell);
     // Nothing tells a node when another one gives a device back.
-    if (!busy.isEmpty() && !isPolling) {
-      isPolling = true;
-      CompletableFuture.delayedExecutor(DeviceLocks.POLL.toMillis(), TimeUnit.MILLISECONDS, threads)
-          .execute(this::poll);
+    if (!busy.isEmpty()) {
+      pollWithin(DeviceLocks.POLL);
     }
   }
 
-  private synchronized void poll() {
-    isPolling = false;
-    startWhatFits();
+  private void pollWithin(Duration time) {
+    if (nextPoll.isOver() || nextPoll.left().compareTo(time) > 0) {
+      nextPoll = Deadline.after(time);
+      CompletableFuture.delayedExecutor(time.toNanos(), TimeUnit.NANOSECONDS, threads)
+          .execute(this::startWhatFits);
+    }
   }
 
   /** False if an attempt has not got its devices, so that another may take its turn. */
   private boolean startUntilOneIsBusy() {
     long room = settings.totalMemoryBytes() - reservedBytes;
-    for (Runnable next : line.nextThatFit(maxRunning - running, room, this::weight)) {
-      Need need = Objects.requireNonNull(waiting.get(next));
+    int places = Math.min(maxRunning - running, pace.most() - young.size());
+    for (Runnable next : line.nextThatFit(places, room, this::weight)) {
+      Need need = needOf(next);
       Optional<String> refusal = need.devices().take();
       if (refusal.isPresent()) {
         busy.put(need.devices().offers(), refusal.get());
@@ -144,14 +197,20 @@ final class ProgramQueue {
       threads.execute(next);
       running++;
       reservedBytes += need.memoryBytes();
+      young.put(next, Deadline.after(pace.youth()));
       waiting.remove(next);
+      due.remove(next);
       line.take(next);
     }
     return true;
   }
 
   private long weight(Runnable attempt) {
-    Need need = Objects.requireNonNull(waiting.get(attempt));
+    Need need = needOf(attempt);
     return busy.containsKey(need.devices().offers()) ? Long.MAX_VALUE : need.memoryBytes();
+  }
+
+  private Need needOf(Runnable attempt) {
+    return Objects.requireNonNull(waiting.get(attempt));
   }
 }

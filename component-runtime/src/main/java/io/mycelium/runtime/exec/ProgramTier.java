@@ -71,7 +71,7 @@ public final class ProgramTier implements Tier {
   /** The tier of one node. */
   public ProgramTier(Settings settings) {
     this.settings = settings;
-    this.queue = new ProgramQueue(settings.programs(), threads);
+    this.queue = new ProgramQueue(settings.programs(), ProgramQueue.Pace.OF_NODE, threads);
   }
 
   @Override
