@@ -11,6 +11,13 @@ import io.mycelium.runtime.leak.LeakLimits;
 import io.mycelium.runtime.leak.LeakPaths;
 import io.mycelium.runtime.leak.RetainedHeap;
 import io.mycelium.runtime.loader.SlotLoader;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -66,6 +73,30 @@ class LeakPathTest {
         component("System.getProperties().put(\"demo.kept\", new Object[] {new Value()});");
     KEPT_BY_THE_CORE.add(System.getProperties().remove("demo.kept"));
     return component;
+  }
+
+  @Test
+  void leak_byNativeCode_namesTheTierThatHelps() throws Exception {
+    LoadedComponent component = keptByTheCore();
+    try (Arena arena = Arena.ofConfined()) {
+      holdNatively(arena);
+
+      assertThat(path(component))
+          .startsWith("a global reference of native code")
+          .contains("isolation 'process'");
+    }
+  }
+
+  /** The JVM keeps the target of an upcall in a global JNI reference. */
+  @SuppressWarnings("restricted")
+  private static void holdNatively(Arena arena) throws ReflectiveOperationException {
+    MethodHandle target =
+        MethodHandles.publicLookup()
+            .findVirtual(Object.class, "hashCode", MethodType.methodType(int.class))
+            .bindTo(KEPT_BY_THE_CORE.removeLast());
+    var _ =
+        Linker.nativeLinker()
+            .upcallStub(target, FunctionDescriptor.of(ValueLayout.JAVA_INT), arena);
   }
 
   @Test

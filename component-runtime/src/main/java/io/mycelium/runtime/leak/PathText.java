@@ -41,7 +41,10 @@ final class PathText {
       steps.subList(MAX_STEPS / 2, MAX_STEPS / 2 + cut).clear();
       steps.add(MAX_STEPS / 2, "(%d more)".formatted(cut));
     }
-    return String.join(" -> ", steps);
+    String path = String.join(" -> ", steps);
+    return root != null && root.tag() == HprofTag.ROOT_JNI_GLOBAL
+        ? path + "; if the library can't release it, give the component the isolation 'process'"
+        : path;
   }
 
   private String root(Heap.Root root) {

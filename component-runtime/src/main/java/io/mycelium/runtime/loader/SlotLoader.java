@@ -3,6 +3,7 @@ package io.mycelium.runtime.loader;
 import io.mycelium.api.Component;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
@@ -348,10 +349,10 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
     return SlotUrls.of(number, module.descriptor().name(), name);
   }
 
-  /** The bytes of a resource of one of the slot's modules. */
-  Optional<byte[]> resource(String moduleName, String name) throws IOException {
+  /** Opens a resource of one of the slot's modules. The unload closes the stream's file. */
+  Optional<InputStream> resource(String moduleName, String name) throws IOException {
     ModuleReference module = modules.get(moduleName);
-    return module == null ? Optional.empty() : read(module, name);
+    return module == null ? Optional.empty() : reader(module).open(name);
   }
 
   private static String packageOf(String className) {

@@ -1,6 +1,5 @@
 package io.mycelium.runtime.loader;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
@@ -12,7 +11,6 @@ import java.net.URLConnection;
 import java.net.URLStreamHandler;
 import java.net.spi.URLStreamHandlerProvider;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +59,7 @@ public final class SlotUrls extends URLStreamHandlerProvider {
     }
   }
 
-  private static byte[] read(URL url) throws IOException {
+  private static InputStream stream(URL url) throws IOException {
     String[] parts = pathOf(url).split("/", 4);
     if (parts.length < 4) {
       throw new MalformedURLException("'%s' is not component:/slot/module/path".formatted(url));
@@ -71,8 +69,9 @@ public final class SlotUrls extends URLStreamHandlerProvider {
     if (loader == null) {
       throw new IOException("the slot of '%s' is unloaded".formatted(url));
     }
-    Optional<byte[]> bytes = loader.resource(parts[2], parts[3]);
-    return bytes.orElseThrow(() -> new IOException("no resource " + url));
+    return loader
+        .resource(parts[2], parts[3])
+        .orElseThrow(() -> new IOException("no resource " + url));
   }
 
   private static String pathOf(URL url) throws IOException {
@@ -94,7 +93,7 @@ public final class SlotUrls extends URLStreamHandlerProvider {
 
         @Override
         public InputStream getInputStream() throws IOException {
-          return new ByteArrayInputStream(read(url));
+          return stream(url);
         }
       };
     }

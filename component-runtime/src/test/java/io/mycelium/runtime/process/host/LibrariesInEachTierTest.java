@@ -8,6 +8,9 @@ import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
+import java.io.OutputStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +103,40 @@ final class LibrariesInEachTierTest {
             "WARN p: value x",
             "ERROR j: from the executor");
     assertThat(fixture.log).containsExactly("INFO s: starting", "INFO j: from a pool");
+  }
+
+  /** As DuckDB's driver does it. The dynamic linker ignores the zeros after a library. */
+  @Test
+  void nativeLibrary_largerThanTheHeap_isUnpackedFromItsJarAndLoaded() throws Exception {
+    Path jar =
+        component(
+            "",
+            """
+            public void start(ComponentContext c) {}
+            public byte[] run(TaskContext t) throws Exception {
+              Path unpacked = Files.createTempFile("demo", ".so");
+              try (var in = Main.class.getResource("large.so").openStream();
+                  var out = Files.newOutputStream(unpacked)) {
+                in.transferTo(out);
+              }
+              System.load(unpacked.toString());
+              return ("" + (Files.size(unpacked) >> 20)).getBytes();
+            }
+            """,
+            Map.of());
+    Path library =
+        Path.of(System.getProperty("java.home"), "lib", System.mapLibraryName("syslookup"));
+    try (FileSystem entries = FileSystems.newFileSystem(jar);
+        OutputStream out = Files.newOutputStream(entries.getPath("demo/large.so"))) {
+      Files.copy(library, out);
+      for (int mebibytes = 0; mebibytes < 80; mebibytes++) {
+        out.write(new byte[1 << 20]);
+      }
+    }
+    LoadedSlot slot = load("process", jar);
+
+    assertThat(fixture.run(slot, "load")).isEqualTo("80");
+    assertThat(fixture.unload(slot)).isInstanceOf(UnloadOutcome.Unloaded.class);
   }
 
   @Test
