@@ -69,6 +69,12 @@ record CodeUnderTest(
         permissions);
   }
 
+  /** The same code with another declared memory. */
+  CodeUnderTest withMemory(long bytes) {
+    return new CodeUnderTest(
+        component, version, mainClass, files, isolation, bytes, provides, requires, permissions);
+  }
+
   /** A copy with the services that the test has declared added. */
   CodeUnderTest with(HarnessServices services) {
     return new CodeUnderTest(

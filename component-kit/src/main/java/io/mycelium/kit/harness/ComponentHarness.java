@@ -78,6 +78,18 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return this;
   }
 
+  /**
+   * Sets the component's memory, as its manifest would. In the tier {@code process}, that is the
+   * heap of its JVM; in a layer, the component shares the heap of the test.
+   */
+  public ComponentHarness withMemory(long bytes) {
+    if (bytes <= 0) {
+      throw new IllegalArgumentException("a memory of %d bytes; name at least 1".formatted(bytes));
+    }
+    plan = plan.withMemory(bytes);
+    return this;
+  }
+
   /** Sets a setting before the component is loaded; {@link #settings} changes it later. */
   public ComponentHarness withSetting(String key, String value) {
     plan = plan.withSetting(key, value);

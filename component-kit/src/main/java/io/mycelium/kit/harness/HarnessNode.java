@@ -25,10 +25,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,7 @@ final class HarnessNode {
   private final HarnessSecrets secrets;
   private final HarnessTasks tasks;
   private final Map<String, HarnessSlot> loaded = new LinkedHashMap<>();
+  private final Set<String> started = new HashSet<>();
   private final List<String> leaks = new ArrayList<>();
   private long generation;
   private long offers;
@@ -185,6 +188,7 @@ final class HarnessNode {
               plan.unloadLimit(),
               folder.resolve("attempts-" + request.generation()));
       loaded.put(slot.name(), slot);
+      started.add(slot.name());
       return slot;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -262,7 +266,7 @@ final class HarnessNode {
     List.copyOf(loaded.values()).forEach(this::unload);
     network.close();
     for (String slot : tiers.leaked()) {
-      if (leaks.stream().noneMatch(leak -> leak.startsWith(slot + " "))) {
+      if (!started.contains(slot)) {
         leaks.add(slot + " failed to start and is still in memory");
       }
     }

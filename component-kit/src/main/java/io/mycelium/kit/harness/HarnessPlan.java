@@ -70,6 +70,19 @@ record HarnessPlan(
         code, other, settings, services, lacking, dataQuotaBytes, limits, unloadLimit, loadsAtOnce);
   }
 
+  HarnessPlan withMemory(long bytes) {
+    return new HarnessPlan(
+        code.andThen(found -> found.withMemory(bytes)),
+        isolation,
+        settings,
+        services,
+        lacking,
+        dataQuotaBytes,
+        limits,
+        unloadLimit,
+        loadsAtOnce);
+  }
+
   HarnessPlan withSetting(String key, String value) {
     Map<String, String> more = new TreeMap<>(settings);
     more.put(key, value);

@@ -58,7 +58,8 @@ class ComponentHarnessTest {
       assertThatThrownBy(leaking::close)
           .isInstanceOf(AssertionError.class)
           .hasMessageContaining("the unload of component-under-test@1.0.0#1 was not verified")
-          .hasMessageContaining("java.util.Properties");
+          .hasMessageContaining("java.util.Properties")
+          .hasMessageNotContaining("failed to start");
     } finally {
       System.getProperties().remove(Sample.HELD);
     }

@@ -18,6 +18,21 @@ class ProcessHarnessTest {
       ComponentHarness.of(Sample.class.getName()).withIsolation(Isolation.PROCESS);
 
   @Test
+  void memory_isTheHeapOfTheProcess() {
+    ComponentHarness large =
+        ComponentHarness.of(Sample.class.getName())
+            .withIsolation(Isolation.PROCESS)
+            .withMemory(100L << 20);
+    large.open();
+    try {
+      ProcessHandle jvm = ProcessHandle.of(Long.parseLong(large.run("process", ""))).orElseThrow();
+      assertThat(jvm.info().commandLine().orElseThrow()).contains("-Xmx" + (100L << 20));
+    } finally {
+      large.close();
+    }
+  }
+
+  @Test
   void component_inAProcess_hasAJvmOfItsOwn_thatEndsWithTheUnload() {
     ProcessHandle process = ProcessHandle.of(Long.parseLong(node.run("process", ""))).orElseThrow();
     assertThat(process.parent()).contains(ProcessHandle.current());
