@@ -86,8 +86,8 @@ final class Reconciling {
       }
     }
     inventory.holdings().forEach(holding -> found(draft, holding));
-    draft.state().bundles().stream()
-        .filter(bundle -> bundle.phase() == Bundle.Phase.CACHED)
+    // The bundle of a live slot may have arrived since the disk was read, or be about to.
+    LoadDecisions.removable(draft.state()).stream()
         .filter(bundle -> !inventory.roots().contains(bundle.root()))
         .forEach(
             bundle ->

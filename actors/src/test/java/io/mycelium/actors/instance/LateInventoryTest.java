@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An inventory from before a load does not end the loaded slot. */
+/** An inventory from before a load does not end the loaded slot, nor forget its bundle. */
 class LateInventoryTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
 
@@ -26,6 +26,23 @@ class LateInventoryTest {
   void orderALoad() {
     instance.publish("1.0.0");
     instance.acquire("t-1", 1);
+  }
+
+  @Test
+  void inventory_withoutTheBundleOfALoad_leavesItToBeRemovedAfterItsUse() {
+    instance.works();
+    instance.release(instance.granted());
+    instance.leaves();
+    instance.acquire("t-2", 1);
+    instance.restart();
+
+    // The load fetches the bundle again, and only its last report arrives.
+    assertThat(instance.causes(emptyInventory())).noneMatch(event -> event.contains("removed"));
+    instance.loaded();
+    int before = instance.hands.orders(AgentCommand.Remove.class).size();
+    instance.leaves();
+
+    assertThat(instance.hands.orders(AgentCommand.Remove.class)).hasSizeGreaterThan(before);
   }
 
   @Test
