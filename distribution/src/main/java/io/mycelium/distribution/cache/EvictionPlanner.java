@@ -222,7 +222,10 @@ final class EvictionPlanner {
     }
     if (bundle.copies().isEmpty()) {
       return Optional.of(
-          staying(bundle, Reason.LAST_COPIES, "it is not known which other nodes have it"));
+          staying(
+              bundle,
+              Reason.LAST_COPIES,
+              "no other node is known to have it, min-copies is " + floor));
     }
     Copies.Holders holders = bundle.copies().get();
     if (holders.before() >= floor) {
@@ -231,7 +234,7 @@ final class EvictionPlanner {
     String why =
         holders.elsewhere() < floor
             ? "%d other nodes have it, min-copies is %d".formatted(holders.elsewhere(), floor)
-            : "%d nodes have it, and this is one of the %d that must keep it"
+            : "%d nodes have it, and this is one of the %d that must keep it for min-copies"
                 .formatted(holders.elsewhere() + 1, floor);
     return Optional.of(staying(bundle, Reason.LAST_COPIES, why));
   }

@@ -217,7 +217,7 @@ class EvictionPlannerTest {
     assertThat(plan.lines()).extracting(CachePlan.Line::reason).containsOnly(Reason.LAST_COPIES);
     assertThat(plan.line(root(1)).why()).isEqualTo("1 other nodes have it, min-copies is 2");
     assertThat(plan.line(root(2)).why()).contains("3 nodes have it", "one of the 2");
-    assertThat(plan.line(root(3)).why()).contains("not known");
+    assertThat(plan.line(root(3)).why()).contains("no other node is known");
   }
 
   @Test

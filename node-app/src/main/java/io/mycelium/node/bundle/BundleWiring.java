@@ -49,6 +49,7 @@ public final class BundleWiring implements AutoCloseable {
   private static final Duration CATCH_UP_POLL = Duration.ofMillis(20);
 
   private final NodeContext context;
+  private final SpareBundles spare;
   private final NodeCache cache;
   private final Transport transport;
   private final Reputation opinions;
@@ -64,12 +65,13 @@ public final class BundleWiring implements AutoCloseable {
     InstantSource clock = InstantSource.system();
     this.context = context;
     this.transport = transport;
+    this.spare = new SpareBundles(context.self().directory().source());
     this.cache =
         new NodeCache(
             context.folders().cache(),
             context.settings().cache(),
             context.registry()::releases,
-            copies,
+            spare.or(copies),
             keptTrees);
     this.opinions = new Reputation(context.node(), clock, new SecureRandom());
     this.reputation =
@@ -230,6 +232,10 @@ public final class BundleWiring implements AutoCloseable {
   public List<Metric> budgets() {
     return TrustedSources.metrics(
         Stream.concat(trusted.budgets().stream(), zones.all().stream()).toList());
+  }
+
+  SpareBundles spare() {
+    return spare;
   }
 
   Transport transport() {

@@ -3,11 +3,16 @@ package io.mycelium.node.bundle;
 import io.mycelium.actors.agent.peer.DeliveryNotes;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.agent.peer.SporeCopies;
+import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ChunkRecheck;
+import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.cache.Copies;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.peer.BundleAccess;
@@ -20,11 +25,14 @@ import io.mycelium.distribution.peer.Transport;
 import io.mycelium.machine.settings.DataPlaneSettings;
 import io.mycelium.node.wiring.LocalNode;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.lifecycle.Releases;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 
 /** A member's port for bundles, files and channels, with its rules of access. */
 public final class DataPlane implements AutoCloseable {
@@ -32,6 +40,11 @@ public final class DataPlane implements AutoCloseable {
 
   /** How often other nodes are asked for their bundles, where their cards do not tell enough. */
   private static final Duration INVENTORIES_EVERY = Duration.ofSeconds(30);
+
+  /**
+   * Well below {@link PolicyCache#MAX_AGE}, since a round uses the rules that the last asked for.
+   */
+  private static final Duration SPARE_BUNDLES_EVERY = Duration.ofSeconds(20);
 
   private final NodeContext context;
   private final BundleWiring bundles;
@@ -106,6 +119,16 @@ public final class DataPlane implements AutoCloseable {
           () -> Thread.startVirtualThread(() -> held.inSource(source.roots())));
     }
     context.repeatBlocking("looking for deleted bundles", INVENTORIES_EVERY, held::dropDeleted);
+    PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);
+    context.repeatBlocking(
+        "looking for superseded bundles",
+        SPARE_BUNDLES_EVERY,
+        () ->
+            spare()
+                .round(
+                    bundles.disk(),
+                    root -> superseded(root, policies),
+                    InstantSource.system().instant()));
     context.spawn(
         "peer-door",
         PeerEndpoint.create(
@@ -117,6 +140,33 @@ public final class DataPlane implements AutoCloseable {
                 context.self().signer(),
                 InstantSource.system(),
                 context.blocking())));
+  }
+
+  private Optional<VerifiedManifest> superseded(Digest root, PolicyCache policies) {
+    List<ContentRelease> usable =
+        context.registry().releases(root).stream().filter(each -> !each.withdrawn()).toList();
+    return !usable.isEmpty() && usable.stream().allMatch(each -> isSuperseded(each, policies))
+        ? context.registry().firstManifest(root)
+        : Optional.empty();
+  }
+
+  private boolean isSuperseded(ContentRelease release, PolicyCache policies) {
+    Version held = release.version();
+    Version newest =
+        context
+            .registry()
+            .newest(release.component(), VersionRange.ANY)
+            .map(Releases.Release::version)
+            .orElse(held);
+    if (held.equals(newest)) {
+      return false;
+    }
+    PolicyCache.Heard heard = policies.rules(release.component());
+    return heard.fresh() && SpareBundles.isSuperseded(held, newest, heard.rules());
+  }
+
+  SpareBundles spare() {
+    return bundles.spare();
   }
 
   private PeerEndpoint.Share share(Digest root, HeldBundles held) {

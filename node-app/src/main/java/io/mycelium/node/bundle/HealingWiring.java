@@ -89,6 +89,8 @@ public final class HealingWiring {
   private List<CopyHealer.Held> held() {
     ComponentRegistry registry = context.registry();
     return bundles.complete().stream()
+        // Across machines, the source folder's copy is this machine's, and needs a second.
+        .filter(root -> dataPlane.source().enabled() || !dataPlane.spare().has(root))
         .flatMap(root -> registry.releases(root).stream())
         .filter(release -> !release.withdrawn())
         .flatMap(release -> registry.manifest(release.component(), release.version()).stream())

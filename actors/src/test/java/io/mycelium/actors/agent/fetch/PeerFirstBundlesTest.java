@@ -327,7 +327,8 @@ class PeerFirstBundlesTest {
     assertThat(first.retention(wanted.root())).isZero();
     assertThat(first.kept(wanted.root())).contains("it is pinned");
     cache.unpin(wanted.root());
-    assertThat(first.kept(wanted.root())).contains("it is not known which other nodes have it");
+    assertThat(first.kept(wanted.root()))
+        .contains("no other node is known to have it, min-copies is 2");
   }
 
   @Test

@@ -219,7 +219,7 @@ final class CacheOrdersTest {
     assertRefused(
         orders.remove("echo-1.0.0", false, OLGA),
         Outcome.Reason.CONFLICT,
-        "not known which other nodes have it",
+        "no other node is known to have it, min-copies is 2",
         "--force");
     assertThat(orders.remove("echo-1.0.0", true, OLGA)).isInstanceOf(Outcome.Done.class);
   }
