@@ -64,6 +64,7 @@ import io.mycelium.cli.vm.VmConsoleCommand;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.client.NoResultException;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.ProgramVersion;
@@ -302,6 +303,7 @@ public final class RootCommand extends BaseCommand {
   private static boolean isRefusal(Exception e) {
     return e instanceof RefusedException
         || e instanceof WardenException
+        || e instanceof NoResultException
         || e instanceof SourceException
         || e instanceof VerificationException;
   }

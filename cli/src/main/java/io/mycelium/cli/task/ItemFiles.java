@@ -32,6 +32,11 @@ record ItemFiles(List<String> names, boolean wasThere) {
     if (gone.isPresent()) {
       throw new RefusedException("its task " + gone.get());
     }
+    if (!task.hasSucceeded()) {
+      // A retry may have begun since the item was listed.
+      throw new RefusedException(
+          "task %s is %s: %s".formatted(task.id(), task.state(), task.reason()));
+    }
     FileTransfers transfers = client.files().of(task.id());
     List<NamedFile> outputs = transfers.expand(task.outputs());
     byte[] result = task.result();

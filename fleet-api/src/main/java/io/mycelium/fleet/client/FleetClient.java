@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -179,6 +180,19 @@ public final class FleetClient {
   /** Waits for a task that was submitted before, as {@link #run} does. */
   public Task await(TaskId task, Duration limit) {
     return untilEnded(limit, wait -> get(task, wait));
+  }
+
+  /**
+   * Does {@link #run} on a virtual thread. Cancelling the future ends only the wait; {@link
+   * #cancel} stops the task.
+   */
+  public CompletableFuture<Task> runAsync(TaskSubmission task, Duration limit) {
+    return AsyncCall.start(() -> run(task, limit));
+  }
+
+  /** Does {@link #await} in the same way. */
+  public CompletableFuture<Task> awaitAsync(TaskId task, Duration limit) {
+    return AsyncCall.start(() -> await(task, limit));
   }
 
   /** The task, unless the fleet has none of this id. */

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -97,6 +98,11 @@ public final class JobClient {
       }
       Polling.pause(pause);
     }
+  }
+
+  /** Does {@link #await} on a virtual thread. Cancelling the future ends only the wait. */
+  public CompletableFuture<JobFacts> awaitAsync(String job, Duration limit) {
+    return AsyncCall.start(() -> await(job, limit));
   }
 
   /** Whether a request for a job's status may succeed when it is repeated. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Records;
-import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -47,11 +46,11 @@ public record Task(JsonNode json) {
   /**
    * The bytes that its operation returned.
    *
-   * @throws RefusedException with the state and the reason, unless the task has succeeded
+   * @throws NoResultException with the state and the reason, unless the task has succeeded
    */
   public byte[] result() {
     if (!hasSucceeded()) {
-      throw new RefusedException("task %s is %s: %s".formatted(id(), state(), reason()));
+      throw new NoResultException(this);
     }
     TaskStatusFacts.Result result = facts(TaskStatusFacts.Result.class);
     return Objects.requireNonNullElse(

@@ -22,6 +22,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +45,46 @@ final class ClientContractTest {
     node.answer(
         "{'name': '%s', 'facts': {'operation': 'count', 'state': '%s', 'reason': 'why'}}"
             .formatted(id, state));
+  }
+
+  @Test
+  void result_ofATaskThatRunsOrHasFailed_isNoRefusal() {
+    for (String state : List.of("running", "failed", "cancelled")) {
+      answerTask("t", state);
+
+      assertThatThrownBy(client.await(ID, Duration.ZERO)::result)
+          .isNotInstanceOf(RefusedException.class)
+          .isInstanceOfSatisfying(
+              NoResultException.class,
+              e -> assertThat(e.hasEnded()).isEqualTo(!state.equals("running")));
+    }
+  }
+
+  @Test
+  void futures_completeWithTheTask_orWithTheRefusal() {
+    answerTask("t", "running");
+    answerTask("t", "succeeded");
+    node.refuse(ApiError.NOT_FOUND);
+
+    assertThat(client.runAsync(TASK, LIMIT).join().hasSucceeded()).isTrue();
+    assertThatThrownBy(client.awaitAsync(ID, LIMIT)::join)
+        .hasCauseExactlyInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void future_thatIsCancelled_endsItsWait() throws InterruptedException {
+    CompletableFuture<Thread> waiter = new CompletableFuture<>();
+    CompletableFuture<Boolean> future =
+        AsyncCall.start(
+            () -> {
+              waiter.complete(Thread.currentThread());
+              return new CountDownLatch(1).await(1, TimeUnit.HOURS);
+            });
+    Thread waiting = waiter.join();
+
+    future.cancel(false);
+
+    assertThat(waiting.join(LIMIT)).isTrue();
   }
 
   @Test
