@@ -150,7 +150,7 @@ public final class VersionGate {
   public Optional<Outcome.Refused> refusal(byte[] statement) {
     Optional<Feature> feature;
     try {
-      feature = featureOf(new SignedStatement(statement).claim());
+      feature = featureOf(new SignedStatement(statement));
     } catch (VerificationException | IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -158,8 +158,10 @@ public final class VersionGate {
   }
 
   /** The newest feature that a statement uses; empty if the previous version reads it. */
-  private static Optional<Feature> featureOf(ReleaseStatement statement) {
-    return switch (statement) {
+  private static Optional<Feature> featureOf(SignedStatement statement) {
+    return switch (statement.claim()) {
+      case ReleaseStatement.Publish _ when statement.claimsFirstRoot() ->
+          Optional.of(Feature.RELEASES_OF_THE_ROOT);
       case ReleaseStatement.Publish publish ->
           featureOf(ComponentSignatureVerifier.claim(publish.envelope()));
       case ReleaseStatement.Summary _,

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class VersionGateTest {
+  private static final SigningKey ROOT = SigningKey.generate(new SecureRandom());
   private static final Feature NEW = Feature.BASELINES;
 
   private final List<Resource> nodes = new ArrayList<>();
@@ -100,6 +101,17 @@ final class VersionGateTest {
   }
 
   @Test
+  void refusal_ofAReleaseThatTheRootHasSigned_namesTheOlderNode(@TempDir Path temp)
+      throws IOException {
+    has("b", "up", Map.of("version", "0.4.0"));
+    PreparedBundle bundle = PreparedBundle.read(Path.of("../components/word-count-wasm/bundle"));
+
+    assertThat(gate.refusal(publication(temp, bundle))).isEmpty();
+    assertThat(gate.refusal(publication(temp, bundle, ROOT)).map(Outcome.Refused::message))
+        .hasValueSatisfying(why -> assertThat(why).contains("needs version 0.5.0", "node-2"));
+  }
+
+  @Test
   void refusal_whenOnlyRemovedNodesAreOlder_isEmpty() {
     has("a", "up", Map.of("version", "0.10.0"));
     has("b", "lost", Map.of("version", "0.5.0"));
@@ -156,12 +168,16 @@ final class VersionGateTest {
   }
 
   private static byte[] publication(Path temp, PreparedBundle prepared) throws IOException {
-    SigningKey key = SigningKey.generate(new SecureRandom());
+    return publication(temp, prepared, SigningKey.generate(new SecureRandom()));
+  }
+
+  private static byte[] publication(Path temp, PreparedBundle prepared, SigningKey key)
+      throws IOException {
     Path file = temp.resolve("a.bundle");
     var _ = prepared.sign(key, file);
     try (BundleReader bundle = BundleReader.open(file)) {
       var manifest = ComponentSignatureVerifier.verify(bundle.envelope(), key.publicKeys());
-      return SignedStatement.sign(ReleaseStatement.Publish.of(manifest), key.id(), key).cose();
+      return SignedStatement.sign(ReleaseStatement.Publish.of(manifest), ROOT.id(), key).cose();
     }
   }
 }
