@@ -3,6 +3,7 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.MemorySize;
 import io.mycelium.fleet.api.Principal;
@@ -120,7 +121,13 @@ public sealed interface AuditQuery {
   record WhyNode(String node, Instant time) implements AuditQuery {}
 
   /** The causes of an instance's state at a time. */
-  record WhyInstance(String node, ComponentId component, Instant time) implements AuditQuery {}
+  record WhyInstance(String node, ComponentId component, Instant time, @Nullable Version version)
+      implements AuditQuery {
+    /** For the loaded versions, or else the last one. */
+    public WhyInstance(String node, ComponentId component, Instant time) {
+      this(node, component, time, null);
+    }
+  }
 
   /** The causes of the state of a resource whose kind is in {@link Trails}, up to a time. */
   record WhyResource(ResourceKind kind, String name, Instant time) implements AuditQuery {

@@ -241,13 +241,14 @@ final class CauseChain {
   }
 
   /** Collects the steps of an instance, and returns its state in a sentence. */
-  String ofInstance(InstanceId id) {
+  String ofInstance(InstanceId id, @Nullable Version version) {
     InstanceTrail trail = new InstanceTrail();
     ComponentState state = history.instance(history.pointAt(time), id, time, trail);
     if (state.equals(ComponentState.EMPTY)) {
       throw Lookup.missing(ResourceKind.INSTANCES, id.toString(), time);
     }
-    List<InstanceTrail.Entry> entries = trail.entries(state);
+    List<InstanceTrail.Entry> entries =
+        version == null ? trail.entries(state) : trail.entriesOf(version, state);
     addAll(id, entries);
     addLosses(
         entries.stream()
@@ -257,21 +258,26 @@ final class CauseChain {
             .toList());
     versions.addStatements();
     String slots =
-        InstanceTrail.explained(state).stream()
-            .map(
-                slot ->
-                    "%s@%s was %s with %s"
-                        .formatted(
-                            id.component(),
-                            slot.version(),
-                            slot.phase().name().toLowerCase(Locale.ROOT),
-                            Sentences.leases(state.refCount(slot.generation()))))
-            .collect(Collectors.joining(" and "));
+        (version == null
+                ? InstanceTrail.explained(state)
+                : InstanceTrail.lastSlotOf(version, state))
+            .stream()
+                .map(
+                    slot ->
+                        "%s@%s was %s with %s"
+                            .formatted(
+                                id.component(),
+                                slot.version(),
+                                slot.phase().name().toLowerCase(Locale.ROOT),
+                                Sentences.leases(state.refCount(slot.generation()))))
+                .collect(Collectors.joining(" and "));
+    String none =
+        version == null
+            ? id.component() + " had never been loaded"
+            : "%s@%s was not among the last %d loads; ask for an earlier time"
+                .formatted(id.component(), version, ComponentState.MAX_REMEMBERED_SLOTS);
     return "At %s on %s, %s."
-        .formatted(
-            time,
-            Sentences.node(id.node()),
-            slots.isEmpty() ? id.component() + " had never been loaded" : slots);
+        .formatted(time, Sentences.node(id.node()), slots.isEmpty() ? none : slots);
   }
 
   /** Collects the steps of a node's role, and returns the role in a sentence. */

@@ -99,6 +99,22 @@ final class InstanceTrail implements Consumer<Recorded<ComponentEvent, Component
     return List.copyOf(selected.values());
   }
 
+  /** The same for the bundle and the last slot of one version. */
+  List<Entry> entriesOf(Version version, ComponentState state) {
+    select(0, version);
+    lastSlotOf(version, state).forEach(slot -> select(slot.generation(), version));
+    grants.values().stream().filter(grant -> grant.version().equals(version)).forEach(this::select);
+    return List.copyOf(selected.values());
+  }
+
+  /** One slot, or none if the state remembers no load of the version. */
+  static List<Slot> lastSlotOf(Version version, ComponentState state) {
+    return state.slots().reversed().stream()
+        .filter(slot -> slot.version().equals(version))
+        .limit(1)
+        .toList();
+  }
+
   /** The events that the trail holds, in their order; a new trail that gets them holds the same. */
   List<Recorded<ComponentEvent, ComponentState>> kept() {
     return Stream.of(bundles.values(), slots.values(), List.of(grants))

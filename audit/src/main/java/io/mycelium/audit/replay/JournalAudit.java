@@ -144,10 +144,14 @@ public final class JournalAudit implements FleetAudit {
               NodeId id = Lookup.node(history, node, time);
               yield why(id.value(), time, chain.ofNode(id), chain, notes);
             }
-            case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) -> {
+            case AuditQuery.WhyInstance(
+                    String node,
+                    ComponentId component,
+                    Instant time,
+                    var version) -> {
               CauseChain chain = chain(history, time, notes);
               InstanceId id = Lookup.instance(history, node, component, time);
-              yield why(id.toString(), time, chain.ofInstance(id), chain, notes);
+              yield why(id.toString(), time, chain.ofInstance(id, version), chain, notes);
             }
             case AuditQuery.WhyResource asked -> {
               CauseChain chain = chain(history, asked.time(), notes);

@@ -15,6 +15,8 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.distribution.peer.P2PClient;
+import io.mycelium.distribution.source.SourceId;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.runtime.lifecycle.BundleEvidence;
 import io.mycelium.runtime.lifecycle.ComponentEvent;
@@ -296,7 +298,9 @@ final class Sentences {
                         .formatted(
                             source.transferredBytes(),
                             source.kind().isPeer() ? "node" : "the trusted source",
-                            source.source()))
+                            P2PClient.nodeOf(new SourceId(source.source()))
+                                .map(NodeId::value)
+                                .orElse(source.source())))
             .collect(Collectors.joining(", "));
     return sources.isEmpty() ? "all of its bytes were on the disk already" : sources;
   }

@@ -13,12 +13,17 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.source.SourceKind;
+import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.runtime.lifecycle.BundleEvidence;
 import io.mycelium.runtime.lifecycle.ComponentEvent;
 import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.lifecycle.SourceBytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -151,6 +156,42 @@ final class JournalAuditTest {
 
     assertThat(facts(answer, "items", "says").getLast()).contains("granted the lease of task t1");
     assertThat(answer.path("summary").asText()).contains("counter@1.0.0 was active with 1 lease");
+  }
+
+  @Test
+  void whyInstance_ofADownloadFromAPeer_namesTheNode() {
+    KeyId key = new KeyId("cd".repeat(32));
+    var sources = List.of(new SourceBytes("peer:" + NODE, SourceKind.PEER, 7));
+    Digest root = Digest.of(new byte[0]);
+    log.instance(
+        "counter",
+        new ComponentEvent.BundleCached(
+            WrittenLog.VERSION,
+            new BundleEvidence(root, root, key, "allowed", sources, 7, 1, 1, 0)));
+
+    JsonNode answer = ask(new AuditQuery.WhyInstance("ab", new ComponentId("counter"), second(40)));
+
+    assertThat(String.join("\n", facts(answer, "items", "says")))
+        .contains("7 bytes from node " + NODE);
+  }
+
+  @Test
+  void whyInstance_ofAnOlderVersion_explainsItsLoad() {
+    ComponentId counter = new ComponentId("counter");
+    Version newer = Version.parse("2.0.0");
+    Digest root = Digest.of(new byte[1]);
+    log.instance("counter", new ComponentEvent.DiscoveryStarted(newer, root, 1));
+    log.instance("counter", new ComponentEvent.LoadStarted(newer, 2, root, 1));
+
+    JsonNode answer =
+        ask(new AuditQuery.WhyInstance("ab", counter, second(40), WrittenLog.VERSION));
+
+    assertThat(String.join("\n", facts(answer, "items", "says")))
+        .contains("decided to load counter@1.0.0 as generation 1 for task t0")
+        .doesNotContain("2.0.0");
+    assertThat(answer.path("summary").asText()).contains("counter@1.0.0 was unloaded");
+    assertThat(ask(new AuditQuery.WhyInstance("ab", counter, second(25), newer)).toString())
+        .contains("counter@2.0.0 was not among the last");
   }
 
   @Test

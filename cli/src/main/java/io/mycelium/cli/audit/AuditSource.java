@@ -131,8 +131,8 @@ final class AuditSource implements NameSource {
           AuditApi.EXPLAIN_TASK.at(task).query("at", time).query("all", all ? true : null);
       case AuditQuery.WhyNode(String node, Instant time) ->
           AuditApi.EXPLAIN_NODE.at(node).query("at", time);
-      case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) ->
-          AuditApi.EXPLAIN_INSTANCE.at(node, component).query("at", time);
+      case AuditQuery.WhyInstance(String node, ComponentId component, Instant time, var version) ->
+          AuditApi.EXPLAIN_INSTANCE.at(node, component).query("at", time).query("version", version);
       case AuditQuery.WhyResource why ->
           why.trail().operation().at(why.name()).query("at", why.time());
       case AuditQuery.WhySetting(String key, Instant time) ->

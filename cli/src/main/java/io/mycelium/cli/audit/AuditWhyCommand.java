@@ -3,6 +3,7 @@ package io.mycelium.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.Trails;
 import io.mycelium.cli.base.BaseCommand;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Shows the chain of causes behind an instance, a task, a file, a job, a schedule, a service, a resident, a setting or a node's role.",
     customSynopsis = {
-      "mycelium audit why NODE/COMPONENT [--at TIME] [OPTIONS]",
+      "mycelium audit why NODE/COMPONENT[@VERSION] [--at TIME] [OPTIONS]",
       "   or: mycelium audit why job|schedule|service|resident NAME [--at TIME] [OPTIONS]",
       "   or: mycelium audit why task ID [--all] [--at TIME] [OPTIONS]",
       "   or: mycelium audit why file DIGEST|PATH [--all] [--at TIME] [OPTIONS]",
@@ -54,7 +55,7 @@ final class AuditWhyCommand extends QueryCommand {
       arity = "1..2",
       paramLabel = "SUBJECT",
       description =
-          "An instance such as node-1/counter, or 'task', 'file', 'job', 'schedule', 'service', 'resident', 'setting' or 'node' and a name.")
+          "An instance such as node-1/counter or node-1/counter@1.0.0, or 'task', 'file', 'job', 'schedule', 'service', 'resident', 'setting' or 'node' and a name.")
   private List<String> subject = new ArrayList<>();
 
   @Option(
@@ -177,6 +178,11 @@ final class AuditWhyCommand extends QueryCommand {
                       .map(trail -> "'%s NAME'".formatted(trail.kind().singular()))
                       .collect(Collectors.joining(", "))));
     }
-    return new AuditQuery.WhyInstance(parts.getFirst(), new ComponentId(parts.getLast()), time);
+    String[] release = parts.getLast().split("@", 2);
+    return new AuditQuery.WhyInstance(
+        parts.getFirst(),
+        new ComponentId(release[0]),
+        time,
+        release.length == 1 ? null : Version.parse(release[1]));
   }
 }

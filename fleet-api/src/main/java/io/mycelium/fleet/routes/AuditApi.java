@@ -101,7 +101,10 @@ public final class AuditApi {
               json(Explanation.class),
               "The chain of causes of an instance's state")
           .with(
-              path("node", String.class, "The node's id, or a unique prefix"), time("at"), PROGRESS)
+              path("node", String.class, "The node's id, or a unique prefix"),
+              query("version", String.class, "Explains the last load of this version"),
+              time("at"),
+              PROGRESS)
           .fails(INVALID);
 
   public static final Operation<Void, Explanation> EXPLAIN_SETTING =

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.api.Version;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.replay.Trails;
@@ -85,8 +86,12 @@ final class AuditRoutes {
   }
 
   private static AuditQuery whyInstance(ApiRequest request) {
+    String version = request.query("version", "");
     return new AuditQuery.WhyInstance(
-        request.path("node"), request.component(), request.timeOrNow("at"));
+        request.path("node"),
+        request.component(),
+        request.timeOrNow("at"),
+        version.isEmpty() ? null : Version.parse(version));
   }
 
   private static AuditQuery why(ResourceKind kind, ApiRequest request) {
