@@ -137,6 +137,10 @@ final class ProblemWiring {
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
+    board.add(
+        "witnesses",
+        EVERY,
+        () -> MemberProblems.ofWitnesses(features.agent.releases().verdictOfMembers()));
     board.add("ports", Duration.ofMinutes(1), this::ports);
     board.add(
         "conda environments",

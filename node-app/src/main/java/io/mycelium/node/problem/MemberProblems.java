@@ -1,5 +1,6 @@
 package io.mycelium.node.problem;
 
+import io.mycelium.actors.registry.HeadWitnesses;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
@@ -93,6 +94,22 @@ public final class MemberProblems {
             "add nodes, cancel tasks, or run 'mycelium config set tasks.max-waiting-input SIZE'")
         .ifPresent(found::add);
     return found;
+  }
+
+  /** The problem of a lost majority of witnesses, before a publication has to wait for it. */
+  public static List<Finding> ofWitnesses(HeadWitnesses.Verdict verdict) {
+    if (verdict instanceof HeadWitnesses.Verdict.Refused(var reason, String text)
+        && (reason == HeadWitnesses.Reason.NO_WITNESSES
+            || reason == HeadWitnesses.Reason.STALE_WITNESSES)) {
+      return List.of(
+          Finding.of(
+                  ProblemCode.RELEASE_LOG_WAITS,
+                  "fleet",
+                  "no new release can take effect: " + text,
+                  "start the witnesses that are down; if they are gone for good, run 'mycelium keys appoint-witnesses'")
+              .after(WITNESS_GRACE));
+    }
+    return List.of();
   }
 
   /**

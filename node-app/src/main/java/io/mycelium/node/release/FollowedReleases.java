@@ -23,6 +23,7 @@ import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
 import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +130,12 @@ public final class FollowedReleases {
     WitnessReportFacts facts =
         new WitnessReportFacts(registry.lastIndex(), log.head().lastIndex(), registry.waitsFor());
     return new Report(facts.fields(), items);
+  }
+
+  /** What the witnessing members say of the log now, whether or not a statement waits. */
+  public HeadWitnesses.Verdict verdictOfMembers() {
+    ReleaseLog log = registry.verified();
+    return members(log).judge(log, InstantSource.system().instant(), Instant.EPOCH);
   }
 
   private static Resource witness(String kind, HeadWitnesses.Vouch vouch, byte[] signed) {

@@ -6,7 +6,11 @@ import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.keyvalue.KeyValueReply;
+import io.mycelium.actors.registry.HeadWitnesses;
 import io.mycelium.actors.spore.CardCapacity;
+import io.mycelium.actors.spore.LogHead;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Records;
@@ -14,6 +18,7 @@ import io.mycelium.fleet.api.Role;
 import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.join.JoinTokens;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,6 +44,24 @@ final class FleetProblemsTest {
   private static Optional<Finding> disk(long free, long total, long keep) {
     return NodeProblems.resources(
         "a", new CardCapacity(0, 1, 1, free), Optional.of(new NodeDisk(free, total, keep)));
+  }
+
+  @Test
+  void witnesses_withoutAMajority_areAProblemBeforeAnythingIsPublished() {
+    ReleaseLog log = ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
+    var signed =
+        List.of(new HeadWitnesses.Vouch("a", new LogHead(0, log.head().root()), Instant.EPOCH));
+
+    assertThat(
+            MemberProblems.ofWitnesses(
+                new HeadWitnesses(1, signed).judge(log, Instant.EPOCH, Instant.EPOCH)))
+        .isEmpty();
+    assertThat(
+            MemberProblems.ofWitnesses(
+                new HeadWitnesses(3, signed).judge(log, Instant.EPOCH, Instant.EPOCH)))
+        .singleElement()
+        .asString()
+        .contains("release-log-waits", "1 of 3 witnesses", "keys appoint-witnesses");
   }
 
   @Test
