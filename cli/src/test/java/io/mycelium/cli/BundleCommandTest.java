@@ -78,6 +78,19 @@ class BundleCommandTest {
   }
 
   @Test
+  void create_withManyFiles_leavesTheirListToInspect() throws IOException {
+    for (int number = 0; number < 100; number++) {
+      Files.writeString(folder.resolve("content/text-" + number), "text");
+    }
+
+    assertThat(run("bundle", "create", folder, "--key", key("me"))).as(err.toString()).isZero();
+    assertThat(out.toString()).hasSizeLessThan(2000).contains("root:", "bundle inspect");
+
+    assertThat(run("bundle", "inspect", bundle, "--key", publicKey("me"))).isZero();
+    assertThat(out.toString()).contains("text-99");
+  }
+
+  @Test
   void verify_againstAnotherKey_namesBoth() {
     assertThat(run("bundle", "create", folder, "--key", key("me"))).as(err.toString()).isZero();
     key("stranger");

@@ -1,6 +1,7 @@
 package io.mycelium.cli.bundle;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Answers;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -32,6 +34,9 @@ import picocli.CommandLine.TypeConversionException;
 /** The commands for bundle files. They show only content that the publisher has signed. */
 @Command(name = "bundle", description = "Creates, signs and verifies bundle files.")
 public final class BundleCommand extends CommandGroup {
+  /** The longest list that {@code create} prints, in characters of JSON. */
+  private static final int MAX_FACT_LENGTH = 300;
+
   private final PrivateKeys keys;
 
   public BundleCommand(PrivateKeys keys) {
@@ -88,7 +93,7 @@ public final class BundleCommand extends CommandGroup {
       try (BundleReader bundle = BundleReader.open(target)) {
         VerifiedManifest signed =
             new SignedBy(key, publisher.publicKeys()).verified(target, bundle);
-        show(target, bundle, signed, new OutputOptions());
+        print(new OutputOptions().one(shortened(facts(target, bundle, signed))));
       }
     } catch (IOException e) {
       throw Refusals.cannotBe("bundled", folder, e);
@@ -172,10 +177,25 @@ public final class BundleCommand extends CommandGroup {
 
   private void show(Path file, BundleReader bundle, VerifiedManifest manifest, OutputOptions output)
       throws IOException {
+    print(output.one(facts(file, bundle, manifest)));
+  }
+
+  private static JsonNode shortened(JsonNode resource) {
+    for (Map.Entry<String, JsonNode> fact : Answers.editable(resource).properties()) {
+      if (fact.getValue().isContainerNode()
+          && fact.getValue().toString().length() > MAX_FACT_LENGTH) {
+        fact.setValue(TextNode.valueOf("see 'mycelium bundle inspect'"));
+      }
+    }
+    return resource;
+  }
+
+  private static JsonNode facts(Path file, BundleReader bundle, VerifiedManifest manifest)
+      throws IOException {
     JsonNode shown =
         BundleFacts.of(file, manifest.manifest(), PublishedPins.report(bundle, manifest));
     BundleAttestations.show(Answers.editable(shown), bundle, manifest);
-    print(output.one(shown));
+    return shown;
   }
 
   /** Reads a retention as authors write it. */

@@ -147,7 +147,9 @@ public final class FleetReleases {
   }
 
   private static Path fileIn(Path folder, Release release) {
-    return folder.resolve(ContentLayout.of(release.verified().manifest()).name() + ".bundle");
+    ContentLayout layout = ContentLayout.of(release.verified().manifest());
+    Path byName = folder.resolve(layout.name() + ".bundle");
+    return Files.exists(byName) ? byName : folder.resolve(layout.root().hex() + ".bundle");
   }
 
   /**

@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs Maven on one module, without its tests, and shows the warnings and errors. */
@@ -106,6 +108,18 @@ public final class MavenBuild {
     }
   }
 
+  /** Maven finds the other modules of a project only in a build of the whole, or once installed. */
+  private String siblingRemedy() {
+    return Stream.iterate(module.getParent(), Objects::nonNull, Path::getParent)
+        .filter(folder -> Files.exists(folder.resolve("pom.xml")))
+        .reduce((_, outer) -> outer)
+        .map(
+            project ->
+                ". If it needs other modules of its project, first run 'mvn -DskipTests -pl %s -am install' in %s"
+                    .formatted(project.relativize(module), project))
+        .orElse("");
+  }
+
   private int await(Process maven) {
     try (BufferedReader output = maven.inputReader()) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -114,6 +128,8 @@ public final class MavenBuild {
         if (KIT_MISSING.matcher(plain).find()) {
           remedy =
               ". Maven lacks Mycelium's own jars: run 'mvn -DskipTests -pl component-kit -am install' in a checkout of Mycelium";
+        } else if (remedy.isEmpty() && plain.contains("Could not resolve dependencies")) {
+          remedy = siblingRemedy();
         }
         if (!NO_INFORMATION.matcher(plain).matches()) {
           lines.accept(plain);

@@ -40,6 +40,22 @@ final class MavenBuildTest {
   }
 
   @Test
+  void run_ofAModuleWhoseSiblingIsNotInstalled_saysHowToInstallIt(@TempDir Path project)
+      throws IOException {
+    Files.createFile(project.resolve("pom.xml"));
+    Path module = Files.createDirectories(project.resolve("parts/provider"));
+    String error =
+        "Failed to execute goal on project provider: Could not resolve dependencies for project acme:provider:jar:1";
+    Path wrapper =
+        Files.writeString(
+            module.resolve("mvnw"), "#!/bin/sh\necho '[ERROR] " + error + "'\nexit 1\n");
+    assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+
+    assertThat(catchThrowable(() -> new MavenBuild(module, List.of(), _ -> {}).run()))
+        .hasMessageContaining("'mvn -DskipTests -pl parts/provider -am install' in " + project);
+  }
+
+  @Test
   void run_thatPreparesASecret_isRefused(@TempDir Path module) throws IOException {
     Declaration declaration =
         Declaration.of(new ComponentId("hello"), Version.parse("1.0.0"), "acme.Hello", "acme");
