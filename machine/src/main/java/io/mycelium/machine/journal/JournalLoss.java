@@ -1,5 +1,6 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.persistence.JournalLocation;
@@ -57,8 +58,7 @@ public final class JournalLoss {
   /**
    * Whether the store that a machine accepts has lost events for which it was never held. A hold
    * covers the events that were seen before it began: had they been lost later, its record would be
-   * lost too. Without a guard, the roster decides: a store that was filled from a backup or by a
-   * migration lists no member until that has started on it.
+   * lost too. Without a guard, all events that a node has signed since then count as lost.
    *
    * @param guard the store's, if it can tell whether it has an event
    */
@@ -77,13 +77,21 @@ public final class JournalLoss {
       return true;
     }
     if (guard == null || newest.equals(RollbackGuard.Mark.START)) {
-      return RecordCopies.listsMember(records, machine.nodeIds().values())
-          && JournalSetup.hasRun(machine);
+      return JournalSetup.hasRun(machine)
+          && changedSinceHold(
+              machine.nodeNames().stream()
+                  .flatMap(name -> CheckpointFile.filesOf(machine.node(name)).stream())
+                  .toList(),
+              records);
     }
     guard.demand(newest);
+    return !guard.advance() && changedSinceHold(files, records);
+  }
+
+  /** True also if the store was never held. */
+  private static boolean changedSinceHold(List<Path> files, SharedRecords records) {
     long heldMs = new RestoreHold(records).began().map(Instant::toEpochMilli).orElse(0L);
-    return !guard.advance()
-        && files.stream().anyMatch(file -> file.toFile().lastModified() >= heldMs);
+    return files.stream().anyMatch(file -> file.toFile().lastModified() >= heldMs);
   }
 
   /** Holds a store that lacks the last event of a restored directory's journal; true if so. */

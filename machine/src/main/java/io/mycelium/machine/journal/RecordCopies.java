@@ -6,7 +6,6 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.persistence.SharedRecords;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -100,14 +99,6 @@ public final class RecordCopies {
       }
     }
     return members;
-  }
-
-  /** Whether the roster has one of these nodes as a member, which a new copy never does. */
-  static boolean listsMember(SharedRecords store, Collection<String> ids) {
-    return store.all(ROSTER).values().stream()
-        .map(RecordCopies::entry)
-        .anyMatch(
-            node -> !node.path("worker").asBoolean() && ids.contains(node.path("id").asText()));
   }
 
   private static void copy(Map<String, String> records, SharedRecords target, String kind) {

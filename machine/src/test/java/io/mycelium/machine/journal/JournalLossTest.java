@@ -2,6 +2,7 @@ package io.mycelium.machine.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.persistence.MemoryRecords;
@@ -13,35 +14,45 @@ import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class JournalLossTest {
   @Test
-  void store_isRolledBack_ifItKnowsAMachineThatHasRun_orRecordsALoss(@TempDir Path root)
-      throws IOException {
+  void storeWithoutAGuard_isRolledBack_ifANodeHasSignedEventsSinceItsLastHoldBegan(
+      @TempDir Path root) throws IOException {
     SecureRandom random = new SecureRandom();
     FleetDirectory fleet = FleetDirectory.openOrFound(root, InstantSource.system(), random);
     fleet.admit("node-1", InstantSource.system(), random);
     MemoryRecords store = new MemoryRecords();
-    var _ =
-        store.swap(
-            RecordCopies.ROSTER,
-            "node-1",
-            "",
-            "{\"id\": \"%s\"}".formatted(fleet.identity("node-1").nodeId()));
+    String entry = "{\"id\": \"%s\"}".formatted(fleet.identity("node-1").nodeId());
+    assertThat(store.swap(RecordCopies.ROSTER, "node-1", "", entry)).isTrue();
+    Path checkpoints = Files.createFile(CheckpointFile.filesOf(fleet.node("node-1")).getFirst());
     assertThat(JournalLoss.isRolledBack(fleet, store, null)).as("a restored machine").isFalse();
 
     Files.createFile(new NodeFolders(fleet.node("node-1")).seenReleases());
     assertThat(JournalLoss.isRolledBack(fleet, store, null)).isTrue();
 
+    RestoreHold hold = new RestoreHold(store);
+    hold.begin();
     MemoryRecords copy = new MemoryRecords();
-    new RestoreHold(store).begin();
     RecordCopies.copy(store, copy);
-    assertThat(new RestoreHold(copy).isHeld()).isTrue();
-    assertThat(JournalLoss.isRolledBack(fleet, copy, null)).as("a copy").isFalse();
+    assertThat(new RestoreHold(copy).end()).as("the copy was held").isTrue();
+    assertThat(hold.end()).isTrue();
+    Instant began = hold.began().orElseThrow();
+    SoftAssertions softly = new SoftAssertions();
+
+    Files.setLastModifiedTime(checkpoints, FileTime.from(began.plusSeconds(5)));
+    softly.assertThat(JournalLoss.isRolledBack(fleet, store, null)).isTrue();
+    softly.assertThat(JournalLoss.isRolledBack(fleet, copy, null)).as("an old copy").isTrue();
+
+    Files.setLastModifiedTime(checkpoints, FileTime.from(began.minusSeconds(5)));
+    softly.assertThat(JournalLoss.isRolledBack(fleet, store, null)).as("late").isFalse();
+    softly.assertThat(JournalLoss.isRolledBack(fleet, copy, null)).as("a new copy").isFalse();
     JournalLoss.announce(copy, 7);
-    assertThat(JournalLoss.isRolledBack(fleet, copy, null)).isTrue();
+    softly.assertThat(JournalLoss.isRolledBack(fleet, copy, null)).isTrue();
+    softly.assertAll();
   }
 
   @Test
