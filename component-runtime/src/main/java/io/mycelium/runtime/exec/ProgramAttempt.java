@@ -328,6 +328,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
       KilledMarker.addTo(folders.outputs());
     }
     if (status == 0) {
+      if (invalid.isEmpty() && !attempt.isCheck()) {
+        invalid = VolumeWrites.failure(slot, folders);
+      }
       return invalid.isPresent() ? invalid.get() : output.outcome();
     }
     if (resumes && slot.root().isEmpty() && supervised().orElseThrow().hasLostJava()) {

@@ -123,11 +123,27 @@ final class SandboxMountsTest {
     assertThat(runWithVolumes("a", script, "/data", "/data/db")).isEqualTo("2\n");
     assertThat(runWithVolumes("a", script, "/data", "/data/db")).isEqualTo("3\n");
     assertThat(runWithVolumes("b", script, "/data", "/data/db")).isEqualTo("2\n");
-    assertThat(runWithVolumes("", script, "/data", "/data/db")).isEqualTo("2\n");
-    assertThat(runWithVolumes("", script, "/data", "/data/db")).isEqualTo("2\n");
+    assertThat(runWithVolumes("", script)).isEqualTo("2\n");
+    assertThat(runWithVolumes("", script)).isEqualTo("2\n");
 
     assertThat(folder.resolve("fleet/data@a/data/db/table")).hasContent("seed\nrow\nrow");
     assertThat(folder.resolve("fleet/data")).isEmptyDirectory();
+  }
+
+  @Test
+  void task_thatLeavesAFileInAVolume_fails_withTheRemedies() throws IOException {
+    Files.writeString(Files.createDirectories(tree.resolve("srv/db")).resolve("table"), "seed\n");
+    Files.createSymbolicLink(tree.resolve("data"), Path.of("srv"));
+    open(PATH);
+    var _ = node.image(tree);
+
+    assertThat(runWithVolumes("", "echo row >>/data/db/table", "/data"))
+        .startsWith("failed")
+        .contains("volume /data", "$MYCELIUM_STATE", "'scratch-volumes: [/data]'");
+    String tidy = "grep . /data/db/table >/data/x; busybox mv /data/x /x; grep . /x";
+    assertThat(runWithVolumes("", tidy, "/data")).isEqualTo("seed\n");
+    String link = "busybox rm -r /srv; busybox ln -s '%s' /srv".formatted(folder);
+    assertThat(runWithVolumes("", link, "/data/fleet")).as("the node's files").isEmpty();
   }
 
   @Test
