@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "end-hold",
     description =
-        "After a restore: lets the fleet run its schedules, post to its webhooks and accept its tokens again. Repeat the lost revocations first.")
+        "After a restore: lets the fleet run its schedules, post to its webhooks and accept its workers and tokens again. Repeat the lost revocations first.")
 public final class EndHoldCommand extends FleetCommand {
   @Override
   public Integer call() {
@@ -36,7 +36,7 @@ public final class EndHoldCommand extends FleetCommand {
     return done(
         new Resource(here.root().toString(), Map.of("was-held", wasHeld)),
         wasHeld
-            ? "the hold has ended: schedules run, webhooks get their messages, and tokens are accepted"
+            ? "the hold has ended: schedules run, webhooks get their messages, and workers and tokens are accepted"
             : "the fleet is not held");
   }
 }

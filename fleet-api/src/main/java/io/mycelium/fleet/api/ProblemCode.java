@@ -13,7 +13,7 @@ public enum ProblemCode {
   JOURNAL_DOWN,
   /** The event log does not extend what a member has signed. */
   AUDIT_ALARM,
-  /** Schedules, webhooks and tokens wait after a restore. */
+  /** Schedules, webhooks, workers and tokens wait after a restore. */
   RESTORE_HELD,
   /** A node is lost or unreachable. */
   NODE_DOWN,

@@ -12,10 +12,10 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * The hold of a journal that has lost events. Its schedules, webhooks and tokens may have been
- * removed by those events, or may still be in use in the original fleet, so they wait until the
- * owner of a fleet directory ends the hold. It is a shared record, and so binds all members. Calls
- * block.
+ * The hold of a journal that has lost events. Its schedules, webhooks, workers and tokens may have
+ * been removed by those events, or may still be in use in the original fleet, so they wait until
+ * the owner of a fleet directory ends the hold. It is a shared record, and so binds all members.
+ * Calls block.
  *
  * <p>Older versions don't know that record. {@link JournalMove#followHold} keeps them off a held
  * database, and {@link FleetDirectory#markHeld} off a held embedded journal.
@@ -26,7 +26,7 @@ public record RestoreHold(SharedRecords records) {
 
   /** The clause with which a command says that it has left the fleet held. */
   public static final String NOTICE =
-      "; schedules, webhooks and tokens wait until you run '%s'".formatted(COMMAND);
+      "; schedules, webhooks, workers and tokens wait until you run '%s'".formatted(COMMAND);
 
   static final String KIND = "restore";
 

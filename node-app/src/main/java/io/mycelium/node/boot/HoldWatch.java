@@ -72,8 +72,8 @@ final class HoldWatch {
             Finding.of(
                 ProblemCode.RESTORE_HELD,
                 "fleet",
-                "the journal was restored or has lost events, so schedules, webhooks, API tokens and join tokens wait",
-                "unless this is a rehearsal, repeat the revocations, erasures and changes of secrets and schedules that were lost, and run '%s' as the owner of a member's fleet directory"
+                "the journal was restored or has lost events, so schedules, webhooks, workers, API tokens and join tokens wait",
+                "unless this is a rehearsal, repeat the revocations, removals of nodes, erasures and changes of secrets and schedules that were lost, and run '%s' as the owner of a member's fleet directory"
                     .formatted(RestoreHold.COMMAND)))
         : List.of();
   }

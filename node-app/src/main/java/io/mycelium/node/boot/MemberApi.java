@@ -5,7 +5,6 @@ import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
-import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.api.FleetApi;
@@ -59,7 +58,6 @@ import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingRoutes;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.plugin.SystemStore;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -105,10 +103,7 @@ final class MemberApi implements AutoCloseable {
             context, sboms, features.agent.files().folder(), features.agent.files().fleet());
     this.dashboard = new DashboardWiring(context, proof, features.agent.files().fleet());
     this.checks = new ProblemWiring(context, roster, features, proof);
-    this.hold =
-        new HoldWatch(
-            new RestoreHold(SystemStore.of(context.system()).records()),
-            RestoreHold.marker(context.self().directory()));
+    this.hold = features.hold;
     checks.board().add("the hold after a restore", ProblemBoard.FRESH, hold::findings);
     NodeMetrics node =
         new NodeMetrics(context.system(), context.spores(), context.workers(), context.registry());
@@ -170,7 +165,7 @@ final class MemberApi implements AutoCloseable {
     routes.addAll(
         named(
             new RemovalWiring(context, roster, fleet, settings, security)
-                .start(remote::lastCopies)));
+                .start(remote::lastCopies, hold::isHeld)));
     routes.addAll(remote.logins());
     routes.addAll(keys.start(checks.board()));
     routes.addAll(relayed(settings));

@@ -12,6 +12,7 @@ import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.node.address.AddressWiring;
 import io.mycelium.node.agent.AgentAssembly;
@@ -77,6 +78,7 @@ final class NodeFeatures implements AutoCloseable {
   final SecurityWiring security;
   final JournalProbe probe;
   final WriteProbe writes;
+  final HoldWatch hold;
   final GatewayWiring gateway;
   final OpenEntities open;
   final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
@@ -124,11 +126,16 @@ final class NodeFeatures implements AutoCloseable {
     this.writes = OutageWiring.probe(context);
     this.probe = new JournalProbe(writes::check, System::nanoTime);
     SystemStore.observe(context.system(), this::written);
+    this.hold =
+        new HoldWatch(
+            new RestoreHold(SystemStore.of(context.system()).records()),
+            RestoreHold.marker(context.self().directory()));
     this.gateway =
         new GatewayWiring(
             context,
             roster,
-            new GatewayWiring.Features(ports, channels, files, store, security.policy(), lease));
+            new GatewayWiring.Features(
+                ports, channels, files, store, security.policy(), lease, hold::isHeld));
     agent.probe(kubernetes.runtime()::capability);
   }
 

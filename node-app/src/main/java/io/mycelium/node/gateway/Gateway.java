@@ -117,7 +117,7 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
       throws IOException {
     while (true) {
       Frame frame = connection.read();
-      admission.revocation(session.worker()).ifPresent(session::refuse);
+      admission.refusal(session.worker()).ifPresent(session::refuse);
       if (connection.wasSilent(silence) || !ports.holdsLease().getAsBoolean()) {
         return;
       }

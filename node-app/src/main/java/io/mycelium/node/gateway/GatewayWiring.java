@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -69,12 +70,14 @@ public final class GatewayWiring implements MemberChannels.Workers {
   private final ActorRef<Object> exchange;
   private final Optional<EnlistWiring> enlisting;
   private final Predicate<NodeId> refused;
+  private final BooleanSupplier held;
   private final AtomicBoolean ticking = new AtomicBoolean();
 
   /**
    * The features of a member that its workers use.
    *
    * @param store the fleet's files
+   * @param held whether the hold after a restore lasts
    */
   public record Features(
       ContextWiring ports,
@@ -82,7 +85,8 @@ public final class GatewayWiring implements MemberChannels.Workers {
       FileWiring files,
       FleetFiles store,
       PolicyGate policy,
-      LeaseKeeper lease) {}
+      LeaseKeeper lease,
+      BooleanSupplier held) {}
 
   /** Starts the exchange, so that the member knows the workers before it hosts their entities. */
   public GatewayWiring(NodeContext context, Optional<KnownRoster> roster, Features features) {
@@ -97,6 +101,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
         new WorkerUploads(
             features.store().peers().folder(), features.files().uploads(), features.store());
     this.refused = worker -> roster.filter(known -> known.isRefused(worker)).isPresent();
+    this.held = features.held();
     LeaseGrants grants =
         new LeaseGrants(
             features.lease().ofWorkers(ComponentSettings.from(context.config()).leaseTtl()));
@@ -107,6 +112,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
                     context.entities(),
                     grants,
                     context.self().expulsion().revoked()::has,
+                    held,
                     worker -> roster.orElseThrow(GatewayWiring::loopbackOnly).register(worker),
                     context.self().directory()::oldestVersion,
                     InstantSource.system(),
@@ -255,6 +261,9 @@ public final class GatewayWiring implements MemberChannels.Workers {
       }
     } catch (JournalUnavailableException e) {
       throw new IOException("it is not known whether the worker was removed", e);
+    }
+    if (held.getAsBoolean() && purpose != Purposes.LINK) {
+      throw new IOException("the fleet is held after a restore");
     }
     switch (purpose) {
       case Purposes.LINK -> {

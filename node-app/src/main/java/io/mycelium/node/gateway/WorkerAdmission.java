@@ -19,6 +19,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.join.JoinRules;
 import io.mycelium.machine.join.Roster;
+import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.Frame.Remedy;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -27,6 +28,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -38,6 +40,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Decides whether a worker's process may open a session, and gives a new one its incarnation.
  *
  * @param revoked whether a node is revoked, or has departed
+ * @param held whether the hold after a restore lasts, which may have undone the removal of a worker
  * @param register enters a worker in the roster; blocks
  * @param oldest the oldest version that reads the fleet's data
  */
@@ -45,11 +48,17 @@ public record WorkerAdmission(
     Entities entities,
     LeaseGrants grants,
     Predicate<NodeId> revoked,
+    BooleanSupplier held,
     Consumer<FleetMember> register,
     Supplier<Version> oldest,
     InstantSource clock,
     LongSupplier nanos) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+  private static final Frame.Refused HELD =
+      new Frame.Refused(
+          Remedy.RETRY,
+          "the fleet was restored, and takes no workers until the owner of a member's fleet directory runs '%s'"
+              .formatted(RestoreHold.COMMAND));
 
   /** The answer to a hello; a welcome counts as a grant. Blocks for a new process only. */
   Frame answer(NodeId worker, Frame.Hello hello) {
@@ -59,6 +68,11 @@ public record WorkerAdmission(
     }
     try {
       JoinRules.requireSupported(hello.version(), oldest.get());
+      if (held.getAsBoolean()) {
+        // The owner can remove only a listed worker, and this one may have joined after the backup.
+        register(worker, hello);
+        return HELD;
+      }
       return hello.incarnation() > 0 ? welcome(worker, hello.incarnation()) : start(worker, hello);
     } catch (ApiException | JournalUnavailableException e) {
       return new Frame.Refused(Remedy.RETRY, String.valueOf(e.getMessage()));
@@ -71,7 +85,14 @@ public record WorkerAdmission(
     }
   }
 
-  Optional<Frame.Refused> revocation(NodeId worker) {
+  /** Why an open session of the worker must end. */
+  Optional<Frame.Refused> refusal(NodeId worker) {
+    return held.getAsBoolean()
+        ? revocation(worker).or(() -> Optional.of(HELD))
+        : revocation(worker);
+  }
+
+  private Optional<Frame.Refused> revocation(NodeId worker) {
     return revoked.test(worker)
         ? Optional.of(
             Frame.Refused.ofRemoved(
@@ -79,12 +100,16 @@ public record WorkerAdmission(
         : Optional.empty();
   }
 
-  private Frame start(NodeId worker, Frame.Hello hello) {
-    JoinRules.requireClock(hello.timeMs(), clock.instant());
-
+  private void register(NodeId worker, Frame.Hello hello) {
     Roster.requireName(hello.name());
     register.accept(
         new FleetMember(hello.name(), worker.value(), "", hello.warden(), false, false, true, ""));
+  }
+
+  private Frame start(NodeId worker, Frame.Hello hello) {
+    JoinRules.requireClock(hello.timeMs(), clock.instant());
+
+    register(worker, hello);
     NodeState known = describe(worker).toCompletableFuture().join().state();
     // A new incarnation frees the old one's tasks at once, so that one must have ended for certain.
     if (known.incarnation() > 0 && !known.lost() && !known.start().equals(hello.start())) {

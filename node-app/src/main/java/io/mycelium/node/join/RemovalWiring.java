@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -87,12 +88,12 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
                 System::nanoTime));
   }
 
-  /** Starts the sweep, and returns the routes. */
-  public List<Route> start(Function<NodeId, Resource> lastCopies) {
+  /** Starts the sweep, and returns the routes. No worker vanishes while the fleet is held. */
+  public List<Route> start(Function<NodeId, Resource> lastCopies, BooleanSupplier held) {
     roster.ifPresent(
         own ->
             context.repeatBlocking(
-                "looking for vanished workers", EphemeralWorkers.PERIOD, () -> sweep(own)));
+                "looking for vanished workers", EphemeralWorkers.PERIOD, () -> sweep(own, held)));
     sweepMembers();
     NodeRemovals removals =
         new NodeRemovals(
@@ -180,9 +181,9 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
     return cluster.selfMember().address().equals(cluster.state().getLeader());
   }
 
-  private void sweep(KnownRoster own) {
+  private void sweep(KnownRoster own, BooleanSupplier held) {
     List<FleetMember> nodes = own.members();
-    if (nodes.stream().anyMatch(FleetMember::worker) && isLeader()) {
+    if (nodes.stream().anyMatch(FleetMember::worker) && isLeader() && !held.getAsBoolean()) {
       departures.sweep(nodes, context.self().expulsion().revoked()::has);
     }
   }
