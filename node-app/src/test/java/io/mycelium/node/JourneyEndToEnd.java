@@ -249,7 +249,7 @@ final class JourneyEndToEnd {
     assertThat(privateFiles()).isEmpty();
     // The test does not control how full the machine's disk is. The schedule's program has the
     // files of 'tick' in its state folder on the worker.
-    run("mycelium config set problems.ignore disk-low,backup-incomplete:schedule/minutely");
+    run("mycelium config set problems.ignore disk-low,backup-incomplete:state/books");
     eventually(() -> run("mycelium status --strict"));
   }
 

@@ -53,7 +53,7 @@ final class ResidentAddCommand extends FleetCommand {
     int code = show(added);
     if (Answers.facts(added, ResidentStatusFacts.Volumes.class).volumes() != null) {
       note(
-          "note: each node keeps its own volumes for this resident, up to the component's data quota (1 GiB unless mycelium.storage raises it); no other node and no backup has a copy");
+          "note: each node keeps its own volumes for this resident, up to the component's data quota (1 GiB unless mycelium.storage raises it); no other node has a copy, and only a member has backups");
     }
     if (offline != null) {
       note("note: an offline worker keeps no output files; write results to $MYCELIUM_STATE");

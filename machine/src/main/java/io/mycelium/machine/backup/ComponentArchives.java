@@ -42,7 +42,11 @@ public final class ComponentArchives {
       for (Path archive : list(fleet.node(node).resolve(WAITING))) {
         Path data = data(fleet, node).resolve(component(archive));
         try {
-          unpack(archive, data);
+          if (VolumeArchives.componentOf(component(archive)).isPresent()) {
+            VolumeArchives.unpack(archive, data);
+          } else {
+            unpack(archive, data);
+          }
           Files.delete(archive);
           DurableFile.force(archive.resolveSibling(""));
         } catch (IOException e) {
@@ -61,12 +65,7 @@ public final class ComponentArchives {
     PrivateFiles.createDirectories(draft);
     try (ZipFile zip = new ZipFile(archive.toFile())) {
       for (ZipEntry entry : zip.stream().toList()) {
-        Path file = draft.resolve(entry.getName()).normalize();
-        if (!file.startsWith(draft.normalize())) {
-          throw new IOException(
-              "entry '%s' points outside the directory".formatted(entry.getName()));
-        }
-        PrivateFiles.createDirectories(file.resolveSibling(""));
+        Path file = placeOf(entry, draft);
         try (InputStream in = zip.getInputStream(entry)) {
           Files.copy(in, file);
         }
@@ -83,6 +82,16 @@ public final class ComponentArchives {
     }
     AtomicFile.rename(draft, target);
     DurableFile.force(data);
+  }
+
+  /** The path of an entry in a folder; creates its parents. */
+  static Path placeOf(ZipEntry entry, Path folder) throws IOException {
+    Path file = folder.resolve(entry.getName()).normalize();
+    if (!file.startsWith(folder.normalize())) {
+      throw new IOException("entry '%s' points outside the directory".formatted(entry.getName()));
+    }
+    PrivateFiles.createDirectories(file.resolveSibling(""));
+    return file;
   }
 
   /** Packs the regular files of a folder, without the folders of backups and restores in it. */

@@ -10,6 +10,7 @@ import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.LockFile;
 import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.machine.settings.NodeFolders;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -29,7 +31,8 @@ import java.util.stream.Stream;
  *
  * <p>A component takes part if its data directory has the folder {@code mycelium-backup}. That can
  * be seen while the fleet is down, and is true of the version that has written the data. On a
- * running node its operation fills the folder; on a stopped one the whole directory is taken.
+ * running node its operation fills the folder; on a stopped one the whole directory is taken. The
+ * {@linkplain VolumeArchives volumes of residents} are always taken.
  */
 public final class ComponentBackup implements Closeable {
   /** The operation that a component offers. */
@@ -143,7 +146,10 @@ public final class ComponentBackup implements Closeable {
         DirectoryOwner.refuseForeignLinks(fleet.root(), List.of(data));
         Instance instance = new Instance(node, String.valueOf(data.getFileName()));
         DataFolder offered = new DataFolder(data, BACKUP);
-        if (!offered.exists()) {
+        Optional<String> ofVolumes = VolumeArchives.componentOf(instance.component());
+        if (ofVolumes.isPresent()) {
+          collectVolumes(instance, data, data.resolveSibling(ofVolumes.get()));
+        } else if (!offered.exists()) {
           collectWithoutOperation(instance, data);
         } else if (nodes.isRunning(node)) {
           if (empty(instance, offered)) {
@@ -186,25 +192,47 @@ public final class ComponentBackup implements Closeable {
       // The component has not run since the restore.
       pack(instance, restored);
     } else if (Files.notExists(archive(instance)) && hasFiles(data)) {
-      // Only the folder of a resident's volumes has this character in its name.
-      mention(
-          instance,
-          instance.component().contains("@")
-              ? "no backup has the volumes of a resident's image; copy nodes/NODE/data/%s while the node is stopped"
-                  .formatted(instance.component())
-              : "the version that ran last offers no backup");
+      mention(instance, "the version that ran last offers no backup");
     }
   }
 
-  /** Whether a component's data directory has files that it offers to no backup. */
-  public static boolean withholdsFiles(Path data) {
-    return !new DataFolder(data, BACKUP).exists()
-        && !new DataFolder(data, RESTORED).exists()
-        && hasFiles(data);
+  private void collectVolumes(Instance instance, Path volumes, Path state) throws IOException {
+    try {
+      if (VolumeArchives.pack(volumes, archive(instance))) {
+        return;
+      }
+    } catch (IOException e) {
+      leaveOut(instance, e);
+      return;
+    }
+    String why = "they changed during each copy";
+    if (new DataFolder(state, BACKUP).exists()) {
+      Files.deleteIfExists(archive(instance));
+      mention(instance, why + ", so the backup has only what the component offers");
+    } else {
+      leaveOut(
+          instance,
+          "%s; stop the node for the backup, let the component offer a dump with the operation %s, or list a disposable volume in 'scratch-volumes'"
+              .formatted(why, OPERATION));
+    }
+  }
+
+  /** The names of a node's data folders that have files which no backup takes. */
+  public static List<String> uncovered(NodeFolders node, boolean isWorker) {
+    return list(node.data()).stream()
+        .filter(data -> (isWorker || !takesPart(data)) && hasFiles(data))
+        .map(data -> String.valueOf(data.getFileName()))
+        .toList();
+  }
+
+  private static boolean takesPart(Path data) {
+    return VolumeArchives.componentOf(String.valueOf(data.getFileName())).isPresent()
+        || new DataFolder(data, BACKUP).exists()
+        || new DataFolder(data, RESTORED).exists();
   }
 
   /** Whether a folder exists, and has a file at any depth. */
-  public static boolean hasFiles(Path data) {
+  private static boolean hasFiles(Path data) {
     if (!Files.isDirectory(data)) {
       return false;
     }
@@ -220,9 +248,13 @@ public final class ComponentBackup implements Closeable {
     try {
       ComponentArchives.pack(folder, archive(instance));
     } catch (IOException e) {
-      leaveOut(
-          instance, "they can't be copied (%s); correct that and repeat the backup".formatted(e));
+      leaveOut(instance, e);
     }
+  }
+
+  private void leaveOut(Instance instance, IOException e) throws IOException {
+    leaveOut(
+        instance, "they can't be copied (%s); correct that and repeat the backup".formatted(e));
   }
 
   private void leaveOut(Instance instance, String why) throws IOException {

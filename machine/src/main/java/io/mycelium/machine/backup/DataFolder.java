@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -11,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributeView;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -27,8 +28,8 @@ import java.util.zip.ZipOutputStream;
  */
 record DataFolder(Path data, String name) {
   /** Sees an entry after all that is below it; {@code path} is relative to the walked folder. */
-  private interface Visitor {
-    void visit(SecureDirectoryStream<Path> parent, Path entry, String path, BasicFileAttributes is)
+  interface Visitor {
+    void visit(SecureDirectoryStream<Path> parent, Path entry, String path, PosixFileAttributes is)
         throws IOException;
   }
 
@@ -55,18 +56,22 @@ record DataFolder(Path data, String name) {
           (parent, entry, path, is) -> {
             if (is.isRegularFile() && wanted.test(path)) {
               zip.putNextEntry(new ZipEntry(path));
-              try (InputStream in =
-                  Channels.newInputStream(
-                      parent.newByteChannel(
-                          entry, Set.of(StandardOpenOption.READ, NOFOLLOW_LINKS)))) {
-                in.transferTo(zip);
-              }
+              copy(parent, entry, zip);
             }
           });
     }
   }
 
-  private void walk(Visitor visitor) throws IOException {
+  static void copy(SecureDirectoryStream<Path> parent, Path file, OutputStream out)
+      throws IOException {
+    try (InputStream in =
+        Channels.newInputStream(
+            parent.newByteChannel(file, Set.of(StandardOpenOption.READ, NOFOLLOW_LINKS)))) {
+      in.transferTo(out);
+    }
+  }
+
+  void walk(Visitor visitor) throws IOException {
     try (DirectoryStream<Path> top = Files.newDirectoryStream(data)) {
       if (!(top instanceof SecureDirectoryStream<Path> secure)) {
         throw new IOException("the file system of %s can't be read safely".formatted(data));
@@ -83,9 +88,9 @@ record DataFolder(Path data, String name) {
     try (SecureDirectoryStream<Path> folder = parent.newDirectoryStream(name, NOFOLLOW_LINKS)) {
       for (Path each : folder) {
         Path entry = Objects.requireNonNull(each.getFileName());
-        BasicFileAttributes is =
+        PosixFileAttributes is =
             folder
-                .getFileAttributeView(entry, BasicFileAttributeView.class, NOFOLLOW_LINKS)
+                .getFileAttributeView(entry, PosixFileAttributeView.class, NOFOLLOW_LINKS)
                 .readAttributes();
         if (is.isDirectory()) {
           walk(folder, entry, prefix + entry + "/", visitor);

@@ -1,6 +1,7 @@
 package io.mycelium.machine.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mycelium.distribution.FileTree;
 import io.mycelium.machine.backup.ComponentBackup.Instance;
@@ -10,10 +11,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,19 +121,105 @@ final class ComponentBackupTest {
     assertThat(LastBackup.unsaved(fleet.root(), "node-1")).isEmpty();
   }
 
-  @Test
-  void volumesOfAnImage_areLeftOut_withTheFolderToCopy() throws Exception {
+  private FleetDirectory fleetWithAVolume() {
     FleetDirectory fleet = FleetDirectory.openOrFound(temp.resolve("fleet"), CLOCK, RANDOM);
     fleet.admit("node-1", CLOCK, RANDOM);
-    write(fleet, "node-1/data/app@db/%2Fdata/rows", "");
+    write(fleet, "node-1/data/app@db/data/rows", "saved");
+    return fleet;
+  }
 
+  private FleetDirectory restore(FleetDirectory fleet, String name) throws Exception {
+    Path file = temp.resolve(name + ".backup");
     try (ComponentBackup components = new ComponentBackup(fleet)) {
-      assertThat(components.collect(new FakeNodes(fleet)))
-          .singleElement()
-          .asString()
-          .contains("volumes of a resident's image", "copy nodes/NODE/data/app@db")
-          .doesNotContain("offers no backup");
+      assertThat(components.collect(new FakeNodes(fleet))).isEmpty();
+      var _ = FleetBackup.ofStopped(fleet.root(), file, _ -> {});
     }
+    assertThat(FleetRestore.into(file, temp.resolve(name), _ -> {}))
+        .contains("with the files of app@db on node-1")
+        .doesNotContain("without the files of");
+    return FleetDirectory.open(temp.resolve(name)).orElseThrow();
+  }
+
+  @Test
+  void volumesOfAnImage_comeBackInTheirPlace_withLinksModesAndTimes() throws Exception {
+    FleetDirectory fleet = fleetWithAVolume();
+    JournalServer.start(fleet.journal(), 0).close();
+    Path volume = fleet.node("node-1").resolve("data/app@db/data");
+    Path outside = Files.writeString(temp.resolve("outside"), "not the resident's");
+    Files.createSymbolicLink(volume.resolve("link"), outside);
+    Files.createDirectory(volume.resolve("empty"));
+    Set<PosixFilePermission> mode = PosixFilePermissions.fromString("r-xr-x---");
+    FileTime time = FileTime.fromMillis(1_234_567_890_123L);
+    for (String name : List.of("rows", "empty")) {
+      Files.setLastModifiedTime(Files.setPosixFilePermissions(volume.resolve(name), mode), time);
+    }
+
+    // A restored fleet can be backed up before its first start.
+    FleetDirectory restored = restore(restore(fleet, "first"), "second");
+    ComponentArchives.handOver(restored);
+
+    Path data = restored.node("node-1").resolve("data");
+    assertThat(data.toFile().list()).containsExactly("app@db");
+    assertThat(data.resolve("app@db/data/rows")).hasContent("saved");
+    assertThat(data.resolve("app@db/data/empty")).isEmptyDirectory();
+    assertThat(Files.readSymbolicLink(data.resolve("app@db/data/link"))).isEqualTo(outside);
+    for (String name : List.of("app@db/data/rows", "app@db/data/empty")) {
+      assertThat(Files.getPosixFilePermissions(data.resolve(name))).isEqualTo(mode);
+      assertThat(Files.getLastModifiedTime(data.resolve(name))).isEqualTo(time);
+    }
+  }
+
+  @Test
+  void volumesOfAnImage_thatTheOperatorHasKept_areNotReplaced() throws Exception {
+    FleetDirectory fleet = fleetWithAVolume();
+    JournalServer.start(fleet.journal(), 0).close();
+    FleetDirectory restored = restore(fleet, "restored");
+    write(restored, "node-1/data/app@db/data/rows", "newer");
+
+    ComponentArchives.handOver(restored);
+
+    assertThat(restored.node("node-1").resolve("data/app@db/data/rows")).hasContent("newer");
+  }
+
+  @Test
+  void volumesOfAnImage_thatKeepChanging_failTheBackup_unlessTheProgramOffersOne()
+      throws Exception {
+    FleetDirectory fleet = fleetWithAVolume();
+    write(fleet, "node-1/data/app@db/data/table", "x".repeat(8 << 20));
+    AtomicBoolean writing = new AtomicBoolean(true);
+    Thread resident =
+        Thread.startVirtualThread(
+            () -> {
+              for (long row = 0; writing.get(); row++) {
+                write(fleet, "node-1/data/app@db/data/rows", Long.toString(row));
+              }
+            });
+    try {
+      awaitChangingVolume(fleet, false);
+      write(fleet, "node-1/data/app/mycelium-backup/dump", "");
+      awaitChangingVolume(fleet, true);
+    } finally {
+      writing.set(false);
+      resident.join();
+    }
+  }
+
+  /** A copy succeeds while the writer happens to get no processor. */
+  private static void awaitChangingVolume(FleetDirectory fleet, boolean isComplete) {
+    await()
+        .atMost(Duration.ofSeconds(10))
+        .untilAsserted(
+            () -> {
+              try (ComponentBackup components = new ComponentBackup(fleet)) {
+                assertThat(components.collect(new FakeNodes(fleet)))
+                    .singleElement()
+                    .asString()
+                    .contains("app@db: they changed during each copy");
+                assertThat(ComponentBackup.omitted(fleet))
+                    .contains(new Instance("node-1", "app@db"));
+                assertThat(components.hasAll()).isEqualTo(isComplete);
+              }
+            });
   }
 
   @Test

@@ -254,7 +254,7 @@ final class MemberApi implements AutoCloseable {
         MemberChecks.ROUTE,
         _ -> checks.serve(),
         UnsavedState.ROUTE,
-        request -> UnsavedState.serve(context.folders(), false, request),
+        _ -> UnsavedState.serve(context.folders(), false),
         LocalErasure.ROUTE,
         features.agent.erasure()::serve,
         NodeAuthority.ROUTE,

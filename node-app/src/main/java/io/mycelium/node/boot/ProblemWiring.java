@@ -7,7 +7,6 @@ import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.QueueLimits;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.release.Publication;
@@ -49,15 +48,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +65,7 @@ final class ProblemWiring {
   private static final Duration STATE_LIMIT = Duration.ofSeconds(1);
 
   private final InstantSource clock = InstantSource.system();
+  private final UnsavedState unsaved = new UnsavedState(System::nanoTime);
   private final NodeContext context;
   private final Optional<KnownRoster> roster;
   private final Supplier<ProblemSettings> settings;
@@ -133,7 +130,7 @@ final class ProblemWiring {
     FleetTokens tokens = new FleetTokens(context.self().directory().root());
     EntityChecks entities = new EntityChecks(context, clock);
     entities.addTo(board, this::expected, tokens::all);
-    board.add("the state of residents and schedules", EVERY, () -> unsavedState(entities));
+    board.add("the state of components", EVERY, this::unsavedState);
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
@@ -298,28 +295,23 @@ final class ProblemWiring {
         .toList();
   }
 
-  private List<Finding> unsavedState(EntityChecks entities) {
+  private List<Finding> unsavedState() {
     if (settings.get().backupAge().isZero()) {
       return List.of();
     }
     NodeRelay relay = NodeRelay.of(context);
     Set<NodeId> reachable = relay.reachable();
-    BiFunction<NodeId, RelayEndpoint.Request, Optional<RelayEndpoint.Answer>> ask =
-        (node, question) ->
-            reachable.contains(node) ? relay.call(node, question, STATE_LIMIT) : Optional.empty();
-    Map<ComponentId, List<String>> schedules = new HashMap<>(entities.schedulesByComponent());
-    schedules
-        .keySet()
-        .retainAll(
-            bundles()
-                .filter(bundle -> bundle.traits().program())
-                .map(Publication::component)
-                .collect(Collectors.toSet()));
-    Set<NodeId> nodes = new HashSet<>(reachable);
-    expected().keySet().forEach(id -> nodes.add(new NodeId(id)));
-    List<Finding> found = new ArrayList<>(UnsavedState.ofSchedules(schedules, nodes, ask));
-    entities.describeResidents().forEach(each -> found.addAll(UnsavedState.of(each, ask)));
-    return found;
+    Map<NodeId, String> nodes = new HashMap<>();
+    Function<NodeId, String> names = names();
+    Stream.concat(reachable.stream(), expected().keySet().stream().map(NodeId::new))
+        .forEach(node -> nodes.put(node, names.apply(node)));
+    RelayEndpoint.Request question =
+        new RelayEndpoint.Request(UnsavedState.ROUTE, Map.of(), Map.of(), "", "");
+    return unsaved.findings(
+        nodes,
+        context.reach().get().members(),
+        node ->
+            reachable.contains(node) ? relay.call(node, question, STATE_LIMIT) : Optional.empty());
   }
 
   private List<Finding> ports() {

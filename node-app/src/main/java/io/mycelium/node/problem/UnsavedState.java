@@ -1,120 +1,144 @@
 package io.mycelium.node.problem;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.mycelium.actors.relay.RelayEndpoint;
-import io.mycelium.actors.resident.ResidentReply;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.settings.NodeFolders;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Finds the state of residents and schedules that no backup covers, by asking their nodes. */
+/**
+ * Finds the data folders with files that no backup covers, by asking the nodes. A node's last
+ * answer counts while it is silent.
+ */
 public final class UnsavedState {
   /** The route between nodes; a node before version 0.5.0 refuses it. */
   public static final String ROUTE = "GET unsaved-state";
 
+  /** Workers may be many, and pay for their traffic. */
+  static final Duration WORKERS_EVERY = Duration.ofMinutes(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(UnsavedState.class);
   private static final int ASKED_AT_ONCE = 64;
+  private static final int MAX_FOLDERS = 256;
+  private static final int MAX_NAMED_NODES = 5;
+  private static final int DONE = 200;
 
-  private UnsavedState() {}
+  private final Map<NodeId, Known> known = new ConcurrentHashMap<>();
+  private final LongSupplier nanos;
 
-  /** Answers which such state this node has. A worker has no backup. Blocks. */
-  public static RelayEndpoint.Answer serve(
-      NodeFolders node, boolean isWorker, RelayEndpoint.Request request) {
-    ComponentId component = new ComponentId(request.query().getOrDefault("component", ""));
-    Path data = node.data().resolve(component.value());
-    // No operation can offer the volumes of an image, which only their resident sees.
-    Path volumes = Path.of(data + "@" + request.query().getOrDefault("resident", ""));
-    return answer(
-        isWorker ? ComponentBackup.hasFiles(data) : ComponentBackup.withholdsFiles(data),
-        ComponentBackup.hasFiles(volumes));
+  private record Known(List<String> folders, long atNanos) {}
+
+  /** Knows of no state yet; {@code nanos} is a monotonic clock. */
+  public UnsavedState(LongSupplier nanos) {
+    this.nanos = nanos;
   }
 
-  /** The problem of a resident; one that is listed stays while a node does not answer. Blocks. */
-  public static List<Finding> of(
-      ResidentReply.Description resident,
-      BiFunction<NodeId, RelayEndpoint.Request, Optional<RelayEndpoint.Answer>> ask) {
-    List<NodeId> nodes = resident.nodes().stream().map(ResidentReply.NodeLine::node).toList();
-    return survey(resident.rule().component(), resident.name(), nodes, ask)
-        .findings("resident/" + resident.name());
+  /** Answers with the names of this node's such folders. A worker has no backup. Blocks. */
+  public static RelayEndpoint.Answer serve(NodeFolders node, boolean isWorker) {
+    List<String> folders =
+        ComponentBackup.uncovered(node, isWorker).stream().limit(MAX_FOLDERS).toList();
+    return new RelayEndpoint.Answer(DONE, Json.write(folders));
   }
 
   /**
-   * The problems of schedules, whose runs may have left state on any of the nodes. Blocks.
+   * One problem for each name of a folder. Blocks.
    *
-   * @param schedules the names of the schedules of each program
+   * @param nodes the names of the fleet's nodes
+   * @param ask calls {@link #ROUTE} on a node
    */
-  public static List<Finding> ofSchedules(
-      Map<ComponentId, List<String>> schedules,
-      Collection<NodeId> nodes,
-      BiFunction<NodeId, RelayEndpoint.Request, Optional<RelayEndpoint.Answer>> ask) {
-    List<Finding> found = new ArrayList<>();
-    schedules.forEach(
-        (program, names) -> {
-          Survey survey = survey(program, "", nodes, ask);
-          names.forEach(name -> found.addAll(survey.findings("schedule/" + name)));
+  public List<Finding> findings(
+      Map<NodeId, String> nodes,
+      Set<NodeId> members,
+      Function<NodeId, Optional<RelayEndpoint.Answer>> ask) {
+    long now = nanos.getAsLong();
+    known.keySet().retainAll(nodes.keySet());
+    nodes.keySet().stream()
+        .filter(node -> members.contains(node) || isOutdated(node, now))
+        .gather(Gatherers.mapConcurrent(ASKED_AT_ONCE, node -> Map.entry(node, ask.apply(node))))
+        .forEach(
+            asked ->
+                asked
+                    .getValue()
+                    .ifPresent(answer -> known.put(asked.getKey(), new Known(read(answer), now))));
+    Map<String, SortedSet<String>> holders = new TreeMap<>();
+    known.forEach(
+        (node, its) -> {
+          for (String folder : its.folders()) {
+            holders
+                .computeIfAbsent(folder, _ -> new TreeSet<>())
+                .add(nodes.getOrDefault(node, node.shortForm()));
+          }
         });
+    List<Finding> found = new ArrayList<>();
+    holders.forEach((folder, names) -> finding(folder, names).ifPresent(found::add));
     return found;
   }
 
-  private static Survey survey(
-      ComponentId component,
-      String resident,
-      Collection<NodeId> nodes,
-      BiFunction<NodeId, RelayEndpoint.Request, Optional<RelayEndpoint.Answer>> ask) {
-    RelayEndpoint.Request question =
-        new RelayEndpoint.Request(
-            ROUTE, Map.of(), Map.of("component", component.value(), "resident", resident), "", "");
-    List<Optional<RelayEndpoint.Answer>> answers =
-        nodes.stream()
-            .gather(Gatherers.mapConcurrent(ASKED_AT_ONCE, node -> ask.apply(node, question)))
-            .toList();
-    boolean both = answers.contains(Optional.of(answer(true, true)));
-    return new Survey(
-        component,
-        resident,
-        both || answers.contains(Optional.of(answer(true, false))),
-        both || answers.contains(Optional.of(answer(false, true))),
-        answers.contains(Optional.empty()));
+  private boolean isOutdated(NodeId worker, long now) {
+    Known last = known.get(worker);
+    return last == null || now - last.atNanos() >= WORKERS_EVERY.toNanos();
   }
 
-  private static RelayEndpoint.Answer answer(boolean state, boolean volumes) {
-    return new RelayEndpoint.Answer(200, "{\"state\":%b,\"volumes\":%b}".formatted(state, volumes));
+  private static List<String> read(RelayEndpoint.Answer answer) {
+    if (answer.status() != DONE) {
+      return List.of();
+    }
+    try {
+      return Json.MAPPER
+          .readTree(answer.json())
+          .valueStream()
+          .limit(MAX_FOLDERS)
+          .map(name -> name.asText())
+          .filter(name -> name.matches("[^@]+(@[a-z0-9-]{1,63})?"))
+          .toList();
+    } catch (JsonProcessingException e) {
+      LOG.debug("a node's list of its unsaved state is malformed", e);
+      return List.of();
+    }
   }
 
-  /** Whether any node has an unsaved state folder, has volumes, or gave no answer. */
-  private record Survey(
-      ComponentId component, String resident, boolean state, boolean volumes, boolean silent) {
-    List<Finding> findings(String subject) {
-      Finding finding =
-          Finding.of(
-                  ProblemCode.BACKUP_INCOMPLETE,
-                  subject,
-                  "it keeps state on its node that no backup covers",
-                  "%s add %s:%s to the setting problems.ignore"
-                      .formatted(remedy(), ProblemCode.BACKUP_INCOMPLETE.text(), subject))
-              .of(component);
-      if (state || volumes) {
-        return List.of(finding);
-      }
-      return silent ? List.of(finding.ifListed()) : List.of();
+  /** Empty for a folder that is no component's. */
+  private static Optional<Finding> finding(String folder, SortedSet<String> nodes) {
+    ComponentId component;
+    try {
+      component = new ComponentId(folder.replaceFirst("@.*", ""));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
     }
-
-    private String remedy() {
-      if (!volumes) {
-        return "let the component offer its files to backups with the operation %s, and run it on a member; or, if the state is disposable or saved in another way,"
-            .formatted(ComponentBackup.OPERATION);
-      }
-      String folder = "nodes/NODE/data/" + component.value();
-      return "no backup has the volumes of an image, so copy %s@%s%s regularly, while the node is stopped; if you do, or if the state is disposable,"
-          .formatted(folder, resident, state ? " and " + folder : "");
-    }
+    String subject = "state/" + folder;
+    String named =
+        String.join(", ", nodes.stream().limit(MAX_NAMED_NODES).toList())
+            + (nodes.size() > MAX_NAMED_NODES ? " and others" : "");
+    String offer =
+        folder.contains("@")
+            ? ""
+            : ", and let the component offer its files with the operation "
+                + ComponentBackup.OPERATION;
+    return Optional.of(
+        Finding.of(
+                ProblemCode.BACKUP_INCOMPLETE,
+                subject,
+                "no backup covers the files in nodes/NODE/data/%s on %s".formatted(folder, named),
+                "run it on a member%s; delete a folder that is no longer used; if the state is disposable or saved in another way, add %s:%s to the setting problems.ignore"
+                    .formatted(offer, ProblemCode.BACKUP_INCOMPLETE.text(), subject))
+            .of(component));
   }
 }

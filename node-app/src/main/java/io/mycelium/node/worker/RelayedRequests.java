@@ -50,7 +50,7 @@ record RelayedRequests(
         int count = new UncopiedLogs(context.folders()).finished().size();
         reply.accept(new RelayEndpoint.Answer(DONE, Integer.toString(count)));
       }
-      case UnsavedState.ROUTE -> reply.accept(UnsavedState.serve(context.folders(), true, request));
+      case UnsavedState.ROUTE -> reply.accept(UnsavedState.serve(context.folders(), true));
       case NodeAuthority.ROUTE -> reply.accept(authority.serve(request));
       case EnlistWiring.ROUTE -> enlist(request, reply);
       default -> reply.accept(new RelayRoutes(routes()).serve(request));

@@ -2,13 +2,8 @@ package io.mycelium.node.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.resident.ResidentReply;
-import io.mycelium.actors.resident.ResidentRule;
-import io.mycelium.actors.resident.Selector;
-import io.mycelium.actors.task.body.Work;
-import io.mycelium.api.ComponentId;
+import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.VersionRange;
 import io.mycelium.machine.settings.NodeFolders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,33 +11,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class UnsavedStateTest {
-  private static final Work WORK =
-      new Work(
-          "run",
-          new byte[0],
-          Work.Requirements.NONE,
-          new Work.OnCutOff.Stop(),
-          Work.MAX_TIME_LIMIT);
-  private static final ResidentReply.Description DB =
-      new ResidentReply.Description(
-          "db",
-          new ResidentRule(
-              new ComponentId("app"), VersionRange.ANY, WORK, Selector.parse("all", NodeId::new)),
-          ResidentReply.Status.RUNNING,
-          "",
-          List.of(
-              new ResidentReply.NodeLine(
-                  new NodeId("a".repeat(NodeId.LENGTH)),
-                  ResidentReply.Status.RUNNING,
-                  null,
-                  null,
-                  0,
-                  "")));
+  private static final NodeId ID = new NodeId("a".repeat(NodeId.LENGTH));
+  private static final Map<NodeId, String> NAMES = Map.of(ID, "node-1");
 
+  private final AtomicLong nanos = new AtomicLong();
+  private final UnsavedState state = new UnsavedState(nanos::get);
   private final NodeFolders node;
 
   UnsavedStateTest(@TempDir Path root) {
@@ -50,8 +29,11 @@ final class UnsavedStateTest {
   }
 
   private List<String> problems(boolean isWorker) {
-    return UnsavedState.of(
-            DB, (_, question) -> Optional.of(UnsavedState.serve(node, isWorker, question)))
+    return state
+        .findings(
+            NAMES,
+            isWorker ? Set.of() : Set.of(ID),
+            _ -> Optional.of(UnsavedState.serve(node, isWorker)))
         .stream()
         .map(finding -> finding.problem().id())
         .toList();
@@ -62,75 +44,50 @@ final class UnsavedStateTest {
   }
 
   @Test
-  void state_isAProblem_unlessItIsOfferedOnAMember() throws IOException {
+  void stateOnAMember_isAProblem_unlessItIsOfferedOrAVolume() throws IOException {
     assertThat(problems(false)).isEmpty();
-    Path state = folder("app");
-    assertThat(problems(true)).isEmpty();
-
-    Files.createFile(state.resolve("rows"));
-    assertThat(problems(false)).containsExactly("backup-incomplete:resident/db");
-
-    var _ = folder("app/mycelium-backup");
+    var _ = folder("app/empty");
+    Files.createFile(folder("app@db/data").resolve("rows"));
+    Files.createFile(folder("lost+found").resolve("1"));
     assertThat(problems(false)).isEmpty();
-    assertThat(problems(true)).hasSize(1);
-  }
-
-  @Test
-  void volumeOfAnImage_isAProblemOfItsOwnResident() throws IOException {
-    var _ = folder("app/mycelium-backup");
-    Files.createFile(folder("app@other/%2Fdata").resolve("rows"));
-    assertThat(problems(false)).isEmpty();
-
-    Files.createFile(folder("app@db/%2Fdata").resolve("rows"));
-    assertThat(problems(false)).hasSize(1);
-  }
-
-  private String remedy() {
-    return UnsavedState.of(
-            DB, (_, question) -> Optional.of(UnsavedState.serve(node, false, question)))
-        .getFirst()
-        .problem()
-        .remedy();
-  }
-
-  @Test
-  void remedy_ofAVolume_isToCopyItsFolder() throws IOException {
-    Files.createFile(folder("app@db/%2Fdata").resolve("rows"));
-    assertThat(remedy())
-        .contains("copy nodes/NODE/data/app@db regularly", "backup-incomplete:resident/db")
-        .doesNotContain("mycelium.backup");
 
     Files.createFile(folder("app").resolve("rows"));
-    assertThat(remedy()).contains("data/app@db and nodes/NODE/data/app regularly");
-  }
-
-  private List<String> problemsOfSchedules() {
-    return UnsavedState.ofSchedules(
-            Map.of(new ComponentId("app"), List.of("hourly", "daily")),
-            List.of(DB.nodes().getFirst().node()),
-            (_, question) -> Optional.of(UnsavedState.serve(node, false, question)))
-        .stream()
-        .map(finding -> finding.problem().id())
-        .toList();
-  }
-
-  @Test
-  void stateOfAScheduledProgram_isAProblemOfEachSchedule_unlessItIsOffered() throws IOException {
-    Files.createFile(folder("app@db/%2Fdata").resolve("rows"));
-    assertThat(problemsOfSchedules()).isEmpty();
-
-    Files.createFile(folder("app").resolve("seen"));
-    assertThat(problemsOfSchedules())
-        .containsExactly("backup-incomplete:schedule/hourly", "backup-incomplete:schedule/daily");
+    assertThat(problems(false)).containsExactly("backup-incomplete:state/app");
 
     var _ = folder("app/mycelium-backup");
-    assertThat(problemsOfSchedules()).isEmpty();
+    assertThat(problems(false)).isEmpty();
   }
 
   @Test
-  void silentNode_onlyKeepsAListedProblem() {
-    assertThat(UnsavedState.of(DB, (_, _) -> Optional.empty()))
+  void anyStateOnAWorker_isAProblem_onceItIsAskedAgain() throws IOException {
+    assertThat(problems(true)).isEmpty();
+    Files.createFile(folder("app/mycelium-backup").resolve("rows"));
+    Files.createFile(folder("app@db/data").resolve("rows"));
+    assertThat(problems(true)).isEmpty();
+
+    nanos.addAndGet(UnsavedState.WORKERS_EVERY.toNanos());
+    assertThat(problems(true))
+        .containsExactly("backup-incomplete:state/app", "backup-incomplete:state/app@db");
+  }
+
+  @Test
+  void problem_ofASilentNode_staysUntilThatIsRemoved() throws IOException {
+    Files.createFile(folder("app").resolve("rows"));
+    assertThat(problems(false)).hasSize(1);
+
+    assertThat(state.findings(NAMES, Set.of(ID), _ -> Optional.empty()))
         .singleElement()
-        .matches(Finding::onlyKeeps);
+        .extracting(Finding::problem)
+        .matches(problem -> problem.says().endsWith("data/app on node-1"))
+        .matches(problem -> problem.remedy().contains("mycelium.backup"));
+    assertThat(state.findings(Map.of(), Set.of(), _ -> Optional.empty())).isEmpty();
+  }
+
+  @Test
+  void refusalOrMalformedAnswer_isNoProblem() {
+    for (RelayEndpoint.Answer answer :
+        List.of(new RelayEndpoint.Answer(404, "[\"app\"]"), new RelayEndpoint.Answer(200, "["))) {
+      assertThat(state.findings(NAMES, Set.of(ID), _ -> Optional.of(answer))).isEmpty();
+    }
   }
 }

@@ -29,7 +29,6 @@ import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenEvent;
 import io.mycelium.actors.token.TokenState;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -64,7 +63,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -236,39 +234,6 @@ public final class EntityChecks {
                     .of(resident, history(ResidentActor.KEY, name, ResidentActor.EVENTS)).stream()
                         .toList()
                 : List.of());
-  }
-
-  /** The residents that answer now. */
-  public List<ResidentReply.Description> describeResidents() {
-    return this.<ResidentCommand, ResidentReply>answers(
-            ResidentActor.KEY,
-            asking.names(ResidentActor.KEY).open(),
-            ResidentCommand.Describe::new)
-        .values()
-        .stream()
-        .flatMap(Optional::stream)
-        .filter(ResidentReply.Description.class::isInstance)
-        .map(ResidentReply.Description.class::cast)
-        .toList();
-  }
-
-  /** The names of the schedules that answer now, by the component that they run. */
-  public Map<ComponentId, List<String>> schedulesByComponent() {
-    Map<ComponentId, List<String>> names = new HashMap<>();
-    Map<String, Optional<ScheduleReply>> replies =
-        this.<ScheduleCommand, ScheduleReply>answers(
-            ScheduleActor.KEY,
-            asking.names(ScheduleActor.KEY).open(),
-            ScheduleCommand.Describe::new);
-    replies.forEach(
-        (name, reply) -> {
-          if (reply.isPresent() && reply.get() instanceof ScheduleReply.Description schedule) {
-            ComponentId component =
-                schedule.state().rule().plan().template().loads().getFirst().component();
-            names.computeIfAbsent(component, _ -> new ArrayList<>()).add(name);
-          }
-        });
-    return names;
   }
 
   private List<Finding> schedules() {
