@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -70,17 +69,14 @@ public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNa
   private void checkWork(JsonNode body) {
     body.path("tasks").forEach(this::checkWork);
     JsonNode task = body.has("task") ? body.path("task") : body;
-    String component =
-        NetworkTask.COMPONENT_OF_KIND.getOrDefault(
-            task.path("kind").asText(), task.path("component").asText());
     Stream.concat(Stream.of(task), body.path("items").valueStream())
-        .forEach(work -> checkInput(component, work.path("input-json"), work.path(INPUT)));
+        .forEach(work -> checkInput(work.path("input-json"), work.path(INPUT)));
   }
 
   private void checkFile(JsonNode file) {
     for (JsonNode section : file) {
       for (JsonNode entry : section) {
-        checkInput(entry.path("component").asText(), entry.path(INPUT), entry.path("input-base64"));
+        checkInput(entry.path(INPUT), entry.path("input-base64"));
       }
     }
     for (JsonNode scope : file.path("settings")) {
@@ -91,15 +87,15 @@ public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNa
   private void checkSetting(String key, JsonNode value) {
     int colon = key.indexOf(':');
     if (colon > 0) {
-      check(key.substring(0, colon), key.substring(colon + 1), value);
+      check(key.substring(colon + 1), value);
     }
   }
 
-  private void checkInput(String component, JsonNode json, JsonNode base64) {
-    check(component, INPUT, json.isTextual() ? parsed(json.asText()) : json);
+  private void checkInput(JsonNode json, JsonNode base64) {
+    check(INPUT, json.isTextual() ? parsed(json.asText()) : json);
     if (base64.isTextual()) {
       try {
-        check(component, INPUT, parsed(new String(base64.binaryValue(), UTF_8)));
+        check(INPUT, parsed(new String(base64.binaryValue(), UTF_8)));
       } catch (IOException _) {
         // The route refuses a field that is not Base64.
       }
@@ -114,8 +110,8 @@ public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNa
     }
   }
 
-  private void check(String component, String name, JsonNode value) {
-    new SecretArguments(publicNames.get(), text -> secrets.credentials().areIn(component, text))
+  private void check(String name, JsonNode value) {
+    new SecretArguments(publicNames.get(), secrets.credentials()::areIn)
         .refusal(name, value)
         .ifPresent(
             refusal -> {

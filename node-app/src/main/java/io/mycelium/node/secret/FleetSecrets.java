@@ -281,7 +281,7 @@ public final class FleetSecrets implements SecretControl {
         entry.key(), new SecretFacts(component(entry).value(), name(entry), entry.version()));
   }
 
-  static ComponentId component(KeyValueStore.Entry entry) {
+  private static ComponentId component(KeyValueStore.Entry entry) {
     return new ComponentId(entry.key().substring(0, entry.key().indexOf('/')));
   }
 

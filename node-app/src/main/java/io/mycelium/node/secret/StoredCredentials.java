@@ -17,20 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Recognizes the stored secrets that this node has heard of, without asking their store. */
 final class StoredCredentials {
-  /** A shorter value may be in an argument by chance. */
-  private static final int MIN_LENGTH = 8;
-
   /** Any caller can test guesses of these values, so they must be too hard to guess. */
-  private static final int MIN_LENGTH_OF_OTHERS = 16;
+  private static final int MIN_LENGTH = 16;
 
-  /** The masks by component, that for all work, and the keys which this node lacked for them. */
-  private record Masks(Map<String, SecretMask> own, SecretMask ofAll, Set<Digest> lacked) {}
+  /** The values to look for, and the keys which this node lacked for further ones. */
+  private record Known(SecretMask values, Set<Digest> lacked) {}
 
   private final SecretKeys keys;
   private final Map<String, KeyValueStore.Entry> entries = new HashMap<>();
 
   /** Null after a change, until the next question. */
-  private @Nullable Masks masks;
+  private @Nullable Known known;
 
   StoredCredentials(SecretKeys keys) {
     this.keys = keys;
@@ -38,43 +35,38 @@ final class StoredCredentials {
 
   synchronized void heard(KeyValueStore.Entry entry) {
     entries.compute(entry.key(), (_, _) -> entry.deleted() ? null : entry);
-    masks = null;
+    known = null;
   }
 
-  /** Whether a text has a credential of this component, or a generated one of any other. */
-  boolean areIn(String component, String text) {
-    Masks current = masks();
-    byte[] bytes = text.getBytes(UTF_8);
-    return current.own().getOrDefault(component, SecretMask.NONE).isIn(bytes)
-        || current.ofAll().isIn(bytes);
+  /** Whether a text has a long, generated credential of any component. */
+  boolean areIn(String text) {
+    return known().values().isIn(text.getBytes(UTF_8));
   }
 
-  private synchronized Masks masks() {
-    if (masks == null || masks.lacked().stream().anyMatch(key -> keys.held(key).isPresent())) {
-      masks = read();
+  private synchronized Known known() {
+    if (known == null || known.lacked().stream().anyMatch(key -> keys.held(key).isPresent())) {
+      known = read();
     }
-    return masks;
+    return known;
   }
 
-  private Masks read() {
-    Map<String, List<String>> values = new HashMap<>();
+  private Known read() {
+    List<String> values = new ArrayList<>();
     Set<Digest> lacked = new HashSet<>();
     for (KeyValueStore.Entry entry : entries.values()) {
       Digest digest = SecretCipher.keyOf(entry.value());
       keys.held(digest)
           .ifPresentOrElse(
-              key ->
-                  values
-                      .computeIfAbsent(
-                          FleetSecrets.component(entry).value(), _ -> new ArrayList<>())
-                      .addAll(open(key, entry).map(Credentials::in).orElse(List.of())),
+              key -> open(key, entry).map(Credentials::in).ifPresent(values::addAll),
               () -> lacked.add(digest));
     }
-    Map<String, SecretMask> own = new HashMap<>();
-    values.forEach((component, texts) -> own.put(component, mask(texts, MIN_LENGTH)));
-    List<String> generated =
-        values.values().stream().flatMap(List::stream).filter(Credentials::looksGenerated).toList();
-    return new Masks(own, mask(generated, MIN_LENGTH_OF_OTHERS), lacked);
+    return new Known(
+        SecretMask.ofWhole(
+            values.stream()
+                .filter(text -> text.length() >= MIN_LENGTH && Credentials.looksGenerated(text))
+                .map(text -> text.getBytes(UTF_8))
+                .toList()),
+        lacked);
   }
 
   /** A damaged secret fails the tasks that read it, and must not stop all other work. */
@@ -84,13 +76,5 @@ final class StoredCredentials {
     } catch (IllegalStateException damaged) {
       return Optional.empty();
     }
-  }
-
-  private static SecretMask mask(List<String> texts, int minLength) {
-    return SecretMask.ofWhole(
-        texts.stream()
-            .filter(text -> text.length() >= minLength)
-            .map(text -> text.getBytes(UTF_8))
-            .toList());
   }
 }

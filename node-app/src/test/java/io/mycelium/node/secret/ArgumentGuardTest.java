@@ -100,7 +100,6 @@ final class ArgumentGuardTest {
         "url=https://ada:swordfish@db.example/",
         "url=https://a.example/?page=1&token=madeUp1357",
         "text=steps:\n  a:\n    with: {token: madeUp1357}",
-        "word=correct-horse",
         "header=Bearer live_4eC39HqLyjWDarjt"
       })
   void secret_isRefused_withoutBeingQuoted(String argument) {
@@ -135,8 +134,13 @@ final class ArgumentGuardTest {
   }
 
   @Test
+  void guessOfAWeakSecret_getsTheSameAnswerAsAWrongGuess() {
+    assertThat(run("word=correct-horse")).isEqualTo(run("word=correct-house")).isEmpty();
+  }
+
+  @Test
   void everyRequestWithAnInputOrASetting_isChecked() {
-    String input = "'input-json':{'word':'correct-horse'}";
+    String input = "'input-json':{'word':'live_4eC39HqLyjWDarjt'}";
     String task = "{'component':'app',%s}".formatted(input);
     assertThat(
             List.of(
@@ -154,8 +158,11 @@ final class ArgumentGuardTest {
                     FleetFileApi.APPLY_FLEET,
                     "{'schedules':{'a':%s}}".formatted(task.replace("-json", ""))),
                 refusal(
-                    FleetFileApi.DIFF_FLEET, "{'settings':{'all':{'app:word':'correct-horse'}}}"),
-                refusal(SettingsApi.CHANGE_SETTING, "{'key':'app:word','value':'correct-horse'}")))
+                    FleetFileApi.DIFF_FLEET,
+                    "{'settings':{'all':{'app:word':'live_4eC39HqLyjWDarjt'}}}"),
+                refusal(
+                    SettingsApi.CHANGE_SETTING,
+                    "{'key':'app:word','value':'live_4eC39HqLyjWDarjt'}")))
         .allMatch(refusal -> refusal.startsWith("'word' has the value of a stored secret"));
   }
 
@@ -164,8 +171,8 @@ final class ArgumentGuardTest {
     publicNames.add("token");
     assertThat(run("token=madeUp1357") + run("url=/?token=madeUp1357")).isEmpty();
 
-    secrets.set(new ComponentId("app"), "env", "another".getBytes(UTF_8), OLGA);
+    secrets.set(new ComponentId("other"), "key", "another".getBytes(UTF_8), OLGA);
     secrets.watch(Runnable::run);
-    assertThat(run("word=correct-horse")).isEmpty();
+    assertThat(run("word=live_4eC39HqLyjWDarjt")).isEmpty();
   }
 }
