@@ -228,8 +228,16 @@ final class ContextEndToEnd {
     }
     assertThat(one.directory().resolve("secrets.keys"))
         .hasSameBinaryContentAs(two.directory().resolve("secrets.keys"));
-    assertThat(verbs.refused("run", "sample", "secret", "name=" + PASSWORD))
+
+    String generated = "made0up1key2of3the4test";
+    Files.writeString(file, generated);
+    verbs.done("secret", "set", "sample", "generated", "--file", file.toString());
+    for (FleetNode node : List.of(one, two)) {
+      await("the change", () -> run(node, "received").contains("generated="));
+    }
+    assertThat(verbs.refused("run", "sample", "secret", "name=" + generated))
         .contains("'name' has the value of a stored secret");
+    verbs.done("secret", "remove", "sample", "generated");
   }
 
   @Test
