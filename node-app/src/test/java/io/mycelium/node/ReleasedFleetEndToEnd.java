@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The fleet that a release stored starts with all its data, and answers as the release did. */
 final class ReleasedFleetEndToEnd {
+  // COMPAT(0.6): the list of 0.4.0 has these second names, which the changelog retires.
+  private static final Pattern OLDER_METRIC =
+      Pattern.compile(
+          "_count gauge$|^mycelium_downloading_(bound_)?milliseconds_|^mycelium_mycelium_");
+
   private final Path temp;
   private final Program fleet;
   private final Surface surface;
@@ -47,7 +53,8 @@ final class ReleasedFleetEndToEnd {
         .isNotEmpty()
         .isSubsetOf(surface.routes());
     // One metric needs the component that has just run.
-    List<String> metrics = Files.readAllLines(release.resolve("metrics.txt"));
+    List<String> metrics = new ArrayList<>(Files.readAllLines(release.resolve("metrics.txt")));
+    metrics.removeIf(OLDER_METRIC.asPredicate());
     Samples.eventually(() -> assertThat(metrics).isNotEmpty().isSubsetOf(surface.metrics()));
   }
 

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Turns samples into the model of the Prometheus client, for one scrape. Nothing is registered with
@@ -26,49 +25,15 @@ import java.util.stream.Stream;
 public final class Exposition {
   static final String PREFIX = "mycelium_";
 
-  private record Twin(String name, double divisor) {}
-
-  /** Released names that break the conventions of Prometheus, or repeat the prefix. */
-  private static final Map<String, Twin> TWINS =
-      Map.ofEntries(
-          twin("threads_count", "threads", 1),
-          twin("members_count", "members", 1),
-          twin("unreachable_members_count", "unreachable_members", 1),
-          twin("cards_count", "cards", 1),
-          twin("cached_bundles_count", "cached_bundles", 1),
-          twin("peers_quarantined_count", "peers_quarantined", 1),
-          twin("leaked_loaders_count", "leaked_loaders", 1),
-          twin("downloading_milliseconds_total", "downloading_seconds_total", 1_000),
-          twin("downloading_bound_milliseconds_total", "downloading_bound_seconds_total", 1_000),
-          twin("mycelium_audit_alarm", "audit_alarm", 1),
-          twin("mycelium_audit_signed_events", "audit_signed_events", 1));
-
   private Exposition() {}
 
-  private static Map.Entry<String, Twin> twin(String old, String name, double divisor) {
-    return Map.entry(old, new Twin(name, divisor));
-  }
-
-  /** These samples, their twins, and the histograms. */
+  /** These samples and the histograms. */
   public static MetricSnapshots of(List<Metric> samples, List<MetricSnapshot> histograms) {
     List<MetricSnapshot> all = new ArrayList<>(histograms);
     samples.stream()
-        .flatMap(Exposition::withTwin)
         .collect(Collectors.groupingBy(Metric::name))
         .forEach((name, family) -> all.add(family(PREFIX + name, family)));
     return new MetricSnapshots(all);
-  }
-
-  private static Stream<Metric> withTwin(Metric old) {
-    Twin twin = TWINS.get(old.name());
-    if (twin == null) {
-      return Stream.of(old);
-    }
-    String help = "%s; prefer %s%s".formatted(old.help(), PREFIX, twin.name());
-    return Stream.of(
-        new Metric(old.name(), help, old.type(), old.labels(), old.value()),
-        new Metric(
-            twin.name(), old.help(), old.type(), old.labels(), old.value() / twin.divisor()));
   }
 
   private static MetricSnapshot family(String name, List<Metric> samples) {

@@ -53,15 +53,12 @@ public final class NodeMetrics {
             "Memory limit of the node's container, or else the machine's memory",
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize()));
     all.add(
-        gauge(
-            "threads_count",
-            "Platform threads",
-            ManagementFactory.getThreadMXBean().getThreadCount()));
+        gauge("threads", "Platform threads", ManagementFactory.getThreadMXBean().getThreadCount()));
     var now = reach.get();
-    all.add(gauge("members_count", "Members of the cluster", now.members().size()));
+    all.add(gauge("members", "Members of the cluster", now.members().size()));
     all.add(
         gauge(
-            "unreachable_members_count",
+            "unreachable_members",
             "Members that are unreachable from this node",
             now.members().size() - now.reachable().size()));
     all.add(
@@ -69,7 +66,7 @@ public final class NodeMetrics {
             "connected_workers",
             "Workers that have a session with a reachable member",
             workers.connectedCards().count()));
-    all.add(gauge("cards_count", "Nodes known from gossip", spores.current().cards().size()));
+    all.add(gauge("cards", "Nodes known from gossip", spores.current().cards().size()));
     all.add(counter("cards_refused_total", "Cards that failed verification", drops.refusedCards()));
     all.add(
         gauge(
@@ -99,7 +96,7 @@ public final class NodeMetrics {
                 1));
       }
     }
-    all.add(gauge("peers_quarantined_count", "Number of quarantined peers", all.size()));
+    all.add(gauge("peers_quarantined", "Number of quarantined peers", all.size()));
     return all;
   }
 
@@ -140,11 +137,10 @@ public final class NodeMetrics {
             "wrong_chunks_total",
             "Downloaded chunks whose digest differed from the signed one",
             totals.wrongChunks()));
+    all.add(seconds("downloading_seconds_total", "Time spent downloading", totals.elapsedMs()));
     all.add(
-        counter("downloading_milliseconds_total", "Time spent downloading", totals.elapsedMs()));
-    all.add(
-        counter(
-            "downloading_bound_milliseconds_total",
+        seconds(
+            "downloading_bound_seconds_total",
             "Time that the downloads would have taken if no source had paused",
             totals.boundMs()));
     return all;
@@ -199,15 +195,13 @@ public final class NodeMetrics {
   /** The number of slots whose unload was not verified in time; 0 on a healthy node. */
   public static Metric leakedLoaders(List<String> slots) {
     return gauge(
-        "leaked_loaders_count",
-        "Slots whose unload was not verified within the deadline",
-        slots.size());
+        "leaked_loaders", "Slots whose unload was not verified within the deadline", slots.size());
   }
 
   /** The state of the disk cache. */
   public static List<Metric> ofCache(DiskUsage usage, CacheCounters done) {
     return List.of(
-        gauge("cached_bundles_count", "Complete bundles on disk", usage.bundles()),
+        gauge("cached_bundles", "Complete bundles on disk", usage.bundles()),
         gauge(
             "cached_bytes",
             "Bundle content on disk, including incomplete bundles",
@@ -232,6 +226,10 @@ public final class NodeMetrics {
             "cache_repaired_chunks_total",
             "Corrupt chunks that were downloaded again",
             done.repairedChunks()));
+  }
+
+  private static Metric seconds(String name, String help, long valueMs) {
+    return new Metric(name, help, Metric.Type.COUNTER, Map.of(), valueMs / 1_000.0);
   }
 
   private static Metric gauge(String name, String help, long value) {

@@ -278,13 +278,13 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   public List<Metric> metrics() {
     return List.of(
         new Metric(
-            "mycelium_audit_alarm",
+            "audit_alarm",
             "1 if the event log does not extend what this node has signed",
             Metric.Type.GAUGE,
             Map.of(),
             hasAlarm() || sealing.difference().isPresent() ? 1 : 0),
         new Metric(
-            "mycelium_audit_signed_events",
+            "audit_signed_events",
             "Events that this node's latest checkpoint covers",
             Metric.Type.GAUGE,
             Map.of(),

@@ -57,19 +57,15 @@ final class ExpositionTest {
   }
 
   @Test
-  void olderName_staysBesideItsTwin_andARepeatedSeriesIsShownOnce() throws IOException {
+  void repeatedSeries_isShownOnce() throws IOException {
     List<Metric> samples =
         List.of(
-            new Metric("downloading_milliseconds_total", "h", Metric.Type.COUNTER, Map.of(), 1_500),
             new Metric("budget", "h", Metric.Type.GAUGE, Map.of("source", "s"), 1),
             new Metric("budget", "h", Metric.Type.GAUGE, Map.of("source", "s"), 2));
 
     assertThat(lines(samples, List.of()))
         .filteredOn(line -> !line.startsWith("#"))
-        .containsExactly(
-            "mycelium_budget{source=\"s\"} 2.0",
-            "mycelium_downloading_milliseconds_total 1500.0",
-            "mycelium_downloading_seconds_total 1.5");
+        .containsExactly("mycelium_budget{source=\"s\"} 2.0");
   }
 
   @Test
