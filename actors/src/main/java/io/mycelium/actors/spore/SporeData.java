@@ -1,4 +1,4 @@
 package io.mycelium.actors.spore;
 
 /** Marks the types that {@link SporeSerializer} writes. */
-sealed interface SporeData permits CardBucket, HeadRegister {}
+sealed interface SporeData permits CardBucket {}

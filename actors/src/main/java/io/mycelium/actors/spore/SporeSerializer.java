@@ -1,7 +1,6 @@
 package io.mycelium.actors.spore;
 
 import io.mycelium.actors.fleet.ClusterMembership;
-import io.mycelium.distribution.Digest;
 import java.io.NotSerializableException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -22,8 +21,6 @@ public final class SporeSerializer extends SerializerWithStringManifest {
   private static final Logger LOG = LoggerFactory.getLogger(SporeSerializer.class);
   private static final int IDENTIFIER = 9102;
   private static final String CARDS = "cards-1";
-  private static final String HEAD = "head-1";
-  private static final int HEAD_BYTES = Long.BYTES + Digest.BYTES;
 
   private final SporeDrops drops;
   private final CardBorder border;
@@ -49,18 +46,12 @@ public final class SporeSerializer extends SerializerWithStringManifest {
 
   @Override
   public String manifest(Object data) {
-    return switch ((SporeData) data) {
-      case CardBucket bucket -> CARDS;
-      case HeadRegister register -> HEAD;
-    };
+    return CARDS;
   }
 
   @Override
   public byte[] toBinary(Object data) {
-    return switch ((SporeData) data) {
-      case CardBucket bucket -> toBinary(bucket);
-      case HeadRegister register -> toBinary(register);
-    };
+    return toBinary((CardBucket) data);
   }
 
   @Override
@@ -68,7 +59,6 @@ public final class SporeSerializer extends SerializerWithStringManifest {
     try {
       return switch (manifest) {
         case CARDS -> cards(ByteBuffer.wrap(bytes));
-        case HEAD -> head(ByteBuffer.wrap(bytes));
         default -> throw new NotSerializableException("spore of unknown form " + manifest);
       };
     } catch (BufferUnderflowException | IllegalArgumentException e) {
@@ -109,27 +99,5 @@ public final class SporeSerializer extends SerializerWithStringManifest {
       }
     }
     return CardBucket.of(cards);
-  }
-
-  private static byte[] toBinary(HeadRegister register) {
-    return register
-        .head()
-        .map(
-            head ->
-                ByteBuffer.allocate(HEAD_BYTES)
-                    .putLong(head.size())
-                    .put(head.treeHead().bytes())
-                    .array())
-        .orElseGet(() -> new byte[0]);
-  }
-
-  private static HeadRegister head(ByteBuffer in) {
-    if (!in.hasRemaining()) {
-      return HeadRegister.EMPTY;
-    }
-    long size = in.getLong();
-    byte[] treeHead = new byte[Digest.BYTES];
-    in.get(treeHead);
-    return HeadRegister.of(new LogHead(size, Digest.ofRaw(treeHead)));
   }
 }

@@ -23,8 +23,6 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of two builds gossip with each other: the bytes of a spore are held to a file. */
 class SporeFormTest {
@@ -53,12 +51,6 @@ class SporeFormTest {
     return CardSigner.of(open, secret);
   }
 
-  private static SporeData sample(String manifest) throws GeneralSecurityException {
-    return manifest.equals("cards-1")
-        ? CardBucket.of(List.of(card()))
-        : HeadRegister.of(new LogHead(7, Cards.root(3)));
-  }
-
   private static NodeCard card() throws GeneralSecurityException {
     return Cards.holder(node(), List.of(Cards.root(1), Cards.root(2)));
   }
@@ -72,10 +64,10 @@ class SporeFormTest {
     assertThat(hex).isEqualTo(HexFormat.of().formatHex(card().signed()));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"cards-1", "head-1"})
-  void spore_hasTheBytesThatWereStored(String manifest) throws Exception {
-    SporeData sample = sample(manifest);
+  @Test
+  void cards_haveTheBytesThatWereStored() throws Exception {
+    String manifest = "cards-1";
+    CardBucket sample = CardBucket.of(List.of(card()));
     Serialization serialization = SerializationExtension.get(Adapter.toClassic(ACTORS.system()));
     SerializerWithStringManifest serializer =
         (SerializerWithStringManifest) serialization.findSerializerFor(sample);
