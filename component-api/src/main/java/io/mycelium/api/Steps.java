@@ -33,7 +33,7 @@ public interface Steps {
    * @param arguments each like {@code key=text} or {@code key:=JSON}
    * @param options the options of a task; nodes may be given by name. With {@code stdout=true},
    *     {@link #start} adds the result of a task that wrote files to its outputs, as {@code
-   *     ./stdout}. Nodes before version 0.4.0 refuse that option
+   *     ./stdout}
    * @param reuse whether earlier work is taken; if empty, only if the key covers all its inputs
    * @param itemArguments whether its items bring further arguments, so that {@link #resolve} misses
    *     none. Since API 0.1.3

@@ -53,9 +53,6 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   private final List<Digest> taken = new CopyOnWriteArrayList<>();
   private final AtomicInteger chunks = new AtomicInteger();
 
-  /** Whether offers lose the field that 0.2.0 neither writes nor reads. */
-  private volatile boolean released;
-
   private boolean offline;
 
   WorkerUploadsTest(@TempDir Path temp) {
@@ -97,10 +94,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     public Optional<byte[]> read() throws IOException {
       Optional<byte[]> chunk = end.read();
       chunks.incrementAndGet();
-      return released && answers.get() % 2 == 0
-          ? chunk.map(
-              offer -> LinkCodec.write(StoredFile.class, LinkCodec.read(offer, StoredFile.class)))
-          : chunk;
+      return chunk;
     }
 
     @Override
@@ -208,13 +202,6 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
         .isInstanceOfSatisfying(
             FileStoreException.class,
             e -> assertThat(e.reason()).isNotEqualTo(FileStoreException.Reason.UNAVAILABLE));
-  }
-
-  @Test
-  void keep_withAReleasedNode_goesFileByFile() throws IOException {
-    released = true;
-    keep(IntStream.range(0, 3));
-    assertThat(answers).hasValue(6);
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.mycelium.actors.fleet;
 
-import java.util.Objects;
 
 /**
  * A node's report on its fitness for the role of sclerotium.
@@ -20,10 +19,6 @@ public record Vitals(
     String pressure,
     long steadyMs,
     String noRoom) {
-  /** Supplies the field that a node of an earlier build omits. */
-  public Vitals {
-    noRoom = Objects.requireNonNullElse(noRoom, "");
-  }
 
   /** The vitals of a node that has room for the role. */
   public Vitals(

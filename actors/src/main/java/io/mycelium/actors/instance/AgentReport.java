@@ -9,7 +9,6 @@ import io.mycelium.runtime.lifecycle.Download;
 import io.mycelium.runtime.lifecycle.FailureText;
 import io.mycelium.runtime.lifecycle.LoadStage;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -126,12 +125,8 @@ public sealed interface AgentReport extends ComponentCommand {
   }
 
   /** The bundle's files are deleted; {@code why} is human-readable. */
-  record Removed(Version version, Digest root, long freedBytes, String why) implements AgentReport {
-    /** A node of an earlier build does not say why. */
-    public Removed {
-      why = Objects.requireNonNullElse(why, "");
-    }
-  }
+  record Removed(Version version, Digest root, long freedBytes, String why)
+      implements AgentReport {}
 
   /** The bundle's scheduled removal is postponed; {@code why} is human-readable. */
   record Kept(Version version, Digest root, String why) implements AgentReport {}
@@ -143,16 +138,16 @@ public sealed interface AgentReport extends ComponentCommand {
    * @param holdings the bundles that the node can attribute to the component; after a start it may
    *     not have read the release log yet
    * @param roots the roots of all complete bundles, of any component
-   * @param writer that of the order; 0 from a node of version 0.2.0
+   * @param writer that of the order
    */
   record InventoryIs(
       List<LoadedSlot> loaded, List<CachedVersion> holdings, Set<Digest> roots, long writer)
       implements AgentReport {
-    /** Copies the lists; a node of an earlier build names only its holdings. */
+    /** Copies the lists. */
     public InventoryIs {
       loaded = List.copyOf(loaded);
       holdings = List.copyOf(holdings);
-      roots = Set.copyOf(Objects.requireNonNullElse(roots, rootsOf(holdings)));
+      roots = Set.copyOf(roots);
     }
 
     /** The inventory of a disk that has no other bundles. */

@@ -7,7 +7,6 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
-import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +35,6 @@ public sealed interface ComponentCommand extends WireMessage
       ActorRef<LeaseReply> replyTo,
       @Added @Nullable Version adopted)
       implements Request {
-    /** A node of an earlier build sends no suspicion. */
-    public Acquire {
-      suspicion = Objects.requireNonNullElse(suspicion, "");
-    }
 
     /** The request of an attempt that is not paused. */
     public Acquire(
@@ -60,7 +55,7 @@ public sealed interface ComponentCommand extends WireMessage
    * Renews a lease that its holder still uses.
    *
    * @param range the versions that the holder asked for, which the instance does not persist; null
-   *     from the slot's runner, which does not know them, and from a node of an earlier build
+   *     from the slot's runner, which does not know them
    */
   record Renew(Lease lease, @Nullable VersionRange range) implements Request {}
 

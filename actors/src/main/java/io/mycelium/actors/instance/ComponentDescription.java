@@ -7,7 +7,6 @@ import io.mycelium.runtime.lifecycle.ComponentState;
 import io.mycelium.runtime.lifecycle.Download;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * The current status of one instance.
@@ -27,9 +26,9 @@ public record ComponentDescription(
     List<Download> downloads,
     Map<String, String> settings)
     implements WireMessage {
-  /** Copies the collections, which a node of an earlier build omits. */
+  /** Copies the collections. */
   public ComponentDescription {
-    downloads = List.copyOf(Objects.requireNonNullElse(downloads, List.of()));
-    settings = Map.copyOf(Objects.requireNonNullElse(settings, Map.of()));
+    downloads = List.copyOf(downloads);
+    settings = Map.copyOf(settings);
   }
 }

@@ -4,7 +4,6 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.lifecycle.LeaseRequest.Asked;
 import io.mycelium.runtime.lifecycle.LeaseVerdict;
-import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The answers to {@link ComponentCommand.Acquire}. */
@@ -38,16 +37,11 @@ public sealed interface LeaseReply extends WireMessage {
    *
    * @param reason human-readable; names the value and the limit
    * @param retryable whether the same request may succeed later
-   * @param versionLimit whether running tasks hold all slots; not a kind, as older nodes would drop
-   *     the reply
+   * @param versionLimit whether running tasks hold all slots
    */
   record Refused(
       Asked asked, String reason, boolean retryable, LeaseVerdict.Kind kind, boolean versionLimit)
       implements LeaseReply {
-    /** A node of an earlier build sends no kind. */
-    public Refused {
-      kind = Objects.requireNonNullElse(kind, LeaseVerdict.Kind.OTHER);
-    }
 
     /** A refusal for another reason than the limit of versions. */
     public Refused(Asked asked, String reason, boolean retryable, LeaseVerdict.Kind kind) {

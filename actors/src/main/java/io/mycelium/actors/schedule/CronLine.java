@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A cron line and its time zone, in the spelling that is stored, which version 0.2.0 reads too. */
+/** A cron line and its time zone, in the spelling that is stored. */
 public record CronLine(String text, String timeZone) {
   private static final int MAX_LENGTH = 400;
   private static final int FIELDS = 5;

@@ -84,10 +84,9 @@ public final class FleetReleases {
     return new FleetLog(client, first, _ -> {}).summarized();
   }
 
-  /**
-   * Sends a statement. Checks the version gate too, since an older node would forward it unread.
-   */
+  /** Sends a statement. */
   public static JsonNode send(ApiClient client, SignedStatement signed) {
+    // COMPAT(0.6): a node of 0.4.0 may forward a statement of this version without its gate.
     gate(client)
         .refusal(signed.cose())
         .ifPresent(
@@ -98,7 +97,7 @@ public final class FleetReleases {
   }
 
   /** The gate of a fleet as a client sees it. */
-  public static VersionGate gate(ApiClient client) {
+  private static VersionGate gate(ApiClient client) {
     return new VersionGate(
         () -> client.send(ResourcesApi.all(ResourceKind.NODES)).items(), () -> NodeNames.NONE);
   }

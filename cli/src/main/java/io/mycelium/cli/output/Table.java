@@ -147,7 +147,7 @@ public final class Table {
     return out.toString().stripTrailing();
   }
 
-  /** The API keeps the state "lost" for a removed node, which older clients know. */
+  /** The API keeps the state "lost" for a removed node. */
   private static JsonNode valueOf(String key, JsonNode facts) {
     boolean removed =
         key.equals("state")

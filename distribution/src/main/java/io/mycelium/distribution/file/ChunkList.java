@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** A file beside a stored one with an entry for each of its chunks, one after the other. */
 record ChunkList(Path path) {
-  /** The list of SHA-256 digests. Nodes before 0.4.0 write it for every large file. */
+  /** The list of SHA-256 digests. Versions before 0.4.0 have stored it for every large file. */
   static ChunkList digests(Path stored) {
     return new ChunkList(Path.of(stored + ".chunks"));
   }

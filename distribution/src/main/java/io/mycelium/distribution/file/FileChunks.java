@@ -31,7 +31,7 @@ public final class FileChunks {
     return file.sizeBytes() <= USUAL_BYTES;
   }
 
-  /** Whether a file of this size has more than 10 GiB, which nodes before 0.4.0 refuse. */
+  /** Whether a file of this size has more than 10 GiB. */
   public static boolean isHuge(long sizeBytes) {
     return sizeBytes > HUGE_ABOVE_BYTES;
   }

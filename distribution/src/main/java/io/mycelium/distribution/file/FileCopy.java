@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A file on one node. Times are in milliseconds since the epoch.
  *
  * @param keptAtMs when its retention began
- * @param storedAtMs see {@link #lastStoredMs}; null if it equals {@code keptAtMs}, and from nodes
- *     before 0.4.0
+ * @param storedAtMs see {@link #lastStoredMs}; null if it equals {@code keptAtMs}
  */
 public record FileCopy(StoredFile file, long keptAtMs, @Nullable Long storedAtMs) {
   /** A copy with these two times. */

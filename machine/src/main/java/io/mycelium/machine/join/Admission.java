@@ -334,7 +334,6 @@ public final class Admission {
     if (request.ports().size() != address.ports().size()
         || request.nonce().isEmpty()
         || request.nonce().length() > MAX_NONCE_LENGTH) {
-      // INVARIANT: a machine of version 0.2.0 looks for the first three words.
       throw new ApiException(
           ApiError.NEEDS_PORTS,
           "send three ports, and a nonce of 1 to %d characters".formatted(MAX_NONCE_LENGTH));

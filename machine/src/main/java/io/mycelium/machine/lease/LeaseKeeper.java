@@ -168,7 +168,7 @@ public final class LeaseKeeper {
         : LeaseRules.lastMajority(members.stream().map(answered::get).toList(), Moment.ORDER);
   }
 
-  // Every actor answers Identify, so members of earlier builds do too.
+  // Every actor answers Identify, so the probe needs no protocol of its own.
   private void probe(UniqueAddress member, Moment sent) {
     var target = system.classicSystem().actorSelection(member.address() + "/system/cluster");
     BinaryOperator<Moment> later = BinaryOperator.maxBy(Moment.ORDER);

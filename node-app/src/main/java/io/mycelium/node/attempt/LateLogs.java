@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * whether the log needs nothing more.
  */
 public record LateLogs(AttemptStore store, Tasks tasks) implements BiPredicate<LeaseHolder, Path> {
-  /** The pause after a refusal of the store, which may last long: a full disk, or an older node. */
+  /** The pause after a refusal of the store, which may last long, as with a full disk. */
   static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
   /** Whether a task needs the log of an attempt. */

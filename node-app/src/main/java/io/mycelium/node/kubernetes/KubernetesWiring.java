@@ -64,7 +64,7 @@ public final class KubernetesWiring {
     return new RelayEndpoint.Answer(DONE, Json.write(runtime.evict()));
   }
 
-  /** Has a member evict its pods. A node that is down or of an older version evicts none. */
+  /** Has a member evict its pods. A node that is down evicts none. */
   public DrainedFleet.Pods evictOn(NodeId node) {
     NodeRelay relay = NodeRelay.of(context);
     if (!context.cluster().get().reachable().contains(node)) {

@@ -101,7 +101,6 @@ public final class Notifier {
     sendHeartbeats(hooks);
   }
 
-  /** Older members make no test writes, so while there may be one, a gap proves no outage. */
   private boolean collectOutages(List<OutageRecord.Outage> outages, List<Webhook> hooks) {
     List<Notice> due =
         outages.stream()

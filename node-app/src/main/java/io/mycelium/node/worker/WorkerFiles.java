@@ -175,11 +175,7 @@ public final class WorkerFiles implements FileStore {
     TimedLink link = null;
     try {
       link = opener.open();
-      if (!offer(group, link)) {
-        for (StoredFile file : group.subList(1, group.size())) {
-          var _ = offer(List.of(file), link);
-        }
-      }
+      offer(group, link);
       idle.addFirst(new Idle(link, nanos.getAsLong()));
       link = null;
       return Optional.empty();
@@ -199,8 +195,7 @@ public final class WorkerFiles implements FileStore {
     }
   }
 
-  /** Returns false if the member has kept only the first file. */
-  private boolean offer(List<StoredFile> group, TimedLink link) throws IOException {
+  private void offer(List<StoredFile> group, TimedLink link) throws IOException {
     StoredFile first = group.getFirst();
     Upload.Offer offer =
         new Upload.Offer(first.digest(), first.sizeBytes(), InlineFiles.fits(first) ? group : null);
@@ -215,7 +210,6 @@ public final class WorkerFiles implements FileStore {
       send(first, wanted.offset(), link);
     }
     var _ = answer(link);
-    return missing != null;
   }
 
   private static FileStoreException gone(StoredFile file) {

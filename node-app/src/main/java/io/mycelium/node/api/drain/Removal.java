@@ -92,7 +92,7 @@ final class Removal {
     List<String> notes = ports.workers().remove(node, who);
     removed = true;
     run.note(Stream.concat(losses.stream(), notes.stream()).toList());
-    // With an older member, a revoked worker stays listed.
+    // The periodic sweep of workers drops a revoked one.
     if (appended == null
         && !await(
             () -> ports.workers().forget(node),

@@ -151,7 +151,7 @@ public record JobPlans(
     }
   }
 
-  /** Refuses a plan that names an unknown webhook, or one that an older node could not read. */
+  /** Refuses a plan that names an unknown webhook. */
   public void requireWebhook(JobPlan plan) {
     if (plan.webhook() != null) {
       webhooks.requireUsable(plan.webhook());
