@@ -28,17 +28,6 @@ public record NodeOffer(
     labels = List.copyOf(labels);
   }
 
-  /** An offer without the memory that is left for tasks. */
-  public NodeOffer(
-      List<String> labels,
-      int milliCpus,
-      long claimedMilliCpus,
-      @Nullable NodeDisk disk,
-      long programBytes,
-      long certificateEndMs) {
-    this(labels, milliCpus, claimedMilliCpus, disk, programBytes, certificateEndMs, 0);
-  }
-
   /** An offer without the end of a certificate. */
   public NodeOffer(
       List<String> labels,
@@ -46,12 +35,12 @@ public record NodeOffer(
       long claimedMilliCpus,
       @Nullable NodeDisk disk,
       long programBytes) {
-    this(labels, milliCpus, claimedMilliCpus, disk, programBytes, 0);
+    this(labels, milliCpus, claimedMilliCpus, disk, programBytes, 0, 0);
   }
 
   /** An offer without measurements. */
   public NodeOffer(List<String> labels, int milliCpus, long claimedMilliCpus) {
-    this(labels, milliCpus, claimedMilliCpus, null, 0, 0);
+    this(labels, milliCpus, claimedMilliCpus, null, 0, 0, 0);
   }
 
   /** A copy with these measurements. */

@@ -33,16 +33,6 @@ public record FleetPorts(
     Pace pace,
     RolePorts roles,
     Consumer<Map<NodeId, Long>> workers) {
-  /** The ports of a fleet without workers. */
-  public FleetPorts(
-      Entities entities,
-      Function<ActorContext<?>, Membership> membership,
-      InstantSource clock,
-      LongSupplier nanos,
-      Pace pace,
-      RolePorts roles) {
-    this(entities, membership, clock, nanos, pace, roles, _ -> {});
-  }
 
   /**
    * The settings and ports for promotions.

@@ -1,6 +1,5 @@
 package io.mycelium.actors.fleet;
 
-
 /**
  * A node's report on its fitness for the role of sclerotium.
  *

@@ -56,10 +56,6 @@ public sealed interface JobEvent {
   @EventType(name = "job.retried", version = 2, baseVersion = 1, openness = Openness.OPENED)
   record Retried(Submitter by, @Added @Nullable Baseline baseline, @Added @Nullable Recipe recipe)
       implements JobEvent, Extensible {
-    /** A retry that keeps the baseline. */
-    public Retried(Submitter by) {
-      this(by, null, null);
-    }
 
     /** The plan from this retry on. */
     public JobPlan appliedTo(JobPlan plan) {

@@ -25,10 +25,6 @@ public interface ReleaseReads {
    * @param summary the index of the log's latest summary; 0 for none
    */
   record Page(List<byte[]> statements, long lastIndex, Digest treeHead, long summary) {
-    /** A part of a log without a summary. */
-    public Page(List<byte[]> statements, long lastIndex, Digest treeHead) {
-      this(statements, lastIndex, treeHead, 0);
-    }
 
     /** Copies the list. */
     public Page {

@@ -22,11 +22,6 @@ public sealed interface TokenEvent {
     public Created {
       components = List.copyOf(Objects.requireNonNullElse(components, List.of()));
     }
-
-    /** A token without limits. */
-    public Created(String name, String role, String sha256) {
-      this(name, role, sha256, List.of(), null);
-    }
   }
 
   /**

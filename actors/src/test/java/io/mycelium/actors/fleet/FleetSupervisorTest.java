@@ -58,7 +58,8 @@ class FleetSupervisorTest {
                   nanos::get,
                   FleetPorts.Pace.DEFAULTS,
                   new FleetPorts.RolePorts(
-                      RoleFleet.SETTINGS, () -> EMPTY_LOG, () -> EMPTY_LOG, () -> true))));
+                      RoleFleet.SETTINGS, () -> EMPTY_LOG, () -> EMPTY_LOG, () -> true),
+                  _ -> {})));
 
   private record Nobody() implements Membership {
     @Override

@@ -35,7 +35,8 @@ final class PreloaderTest {
               nanos::get,
               FleetPorts.Pace.DEFAULTS,
               new FleetPorts.RolePorts(
-                  RoleFleet.SETTINGS, () -> EMPTY_LOG, () -> EMPTY_LOG, wasRead::get)),
+                  RoleFleet.SETTINGS, () -> EMPTY_LOG, () -> EMPTY_LOG, wasRead::get),
+              _ -> {}),
           TestInbox.<LeaseReply>create().getRef());
 
   @BeforeEach

@@ -209,7 +209,7 @@ final class JobActorTest {
             new JobEvent.CancelRequested(Jobs.ADA),
             new JobEvent.Ended(),
             new JobEvent.Resized(400),
-            new JobEvent.Retried(Jobs.ADA)));
+            new JobEvent.Retried(Jobs.ADA, null, null)));
     Golden.verify(
         JobActor.EVENTS,
         new JobEvent.ItemsEnded(List.of(0, 1), List.of(), 1, List.of(new JobEvent.Step(1, 2))));

@@ -65,7 +65,9 @@ final class JobDecisionsTest {
               after(
                   job,
                   JobDecisions.retry(
-                          job, new JobEvent.Retried(new Submitter("bob", "ADMIN", "r" + step)))
+                          job,
+                          new JobEvent.Retried(
+                              new Submitter("bob", "ADMIN", "r" + step), null, null))
                       .events());
         } else if (random.nextInt(20) == 0) {
           job = after(job, JobDecisions.cancel(job, Jobs.ADA).events());
@@ -108,11 +110,13 @@ final class JobDecisionsTest {
     JobState open = Jobs.submitted(1, 1);
     JobState failed = after(open, JobDecisions.collect(open, Map.of(0, Launch.failed("no"))));
     JobState retried =
-        after(failed, JobDecisions.retry(failed, new JobEvent.Retried(Jobs.ADA)).events());
+        after(
+            failed,
+            JobDecisions.retry(failed, new JobEvent.Retried(Jobs.ADA, null, null)).events());
 
-    assertThat(JobDecisions.retry(retried, new JobEvent.Retried(Jobs.ADA)))
+    assertThat(JobDecisions.retry(retried, new JobEvent.Retried(Jobs.ADA, null, null)))
         .isEqualTo(JobDecisions.Verdict.of());
-    assertThat(JobDecisions.retry(open, new JobEvent.Retried(Jobs.ADA)).refusal())
+    assertThat(JobDecisions.retry(open, new JobEvent.Retried(Jobs.ADA, null, null)).refusal())
         .contains("has not ended");
     assertThat(JobDecisions.cancel(failed, Jobs.ADA).refusal()).contains("has ended");
     assertThat(

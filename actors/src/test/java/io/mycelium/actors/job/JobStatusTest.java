@@ -56,7 +56,7 @@ final class JobStatusTest {
     end(FAILED, FAILED, SUCCEEDED);
     assertThat(job.submitter()).isEqualTo(Jobs.ADA);
 
-    apply(JobDecisions.retry(job, new JobEvent.Retried(bob)).events());
+    apply(JobDecisions.retry(job, new JobEvent.Retried(bob, null, null)).events());
     assertThat(job.submitter()).isEqualTo(bob);
     assertThat(items()).containsExactly(Status.RUNNING, Status.WAITING, Status.SUCCEEDED);
   }

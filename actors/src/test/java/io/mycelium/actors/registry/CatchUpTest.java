@@ -48,7 +48,8 @@ final class CatchUpTest {
     changed[changed.length / 2] ^= 1;
 
     refused(
-        new ReleaseReads.Page(List.of(page.statements().getFirst(), changed), 3, page.treeHead()),
+        new ReleaseReads.Page(
+            List.of(page.statements().getFirst(), changed), 3, page.treeHead(), 0),
         LogFault.LOG_REFUSED,
         "statement 2");
   }
@@ -57,7 +58,7 @@ final class CatchUpTest {
   void judge_gapOrNothing_isRefused() {
     refused(published.page(2, 100), LogFault.LOG_REFUSED, "statement 1");
     refused(
-        new ReleaseReads.Page(List.of(), 3, published.log().head().root()),
+        new ReleaseReads.Page(List.of(), 3, published.log().head().root(), 0),
         LogFault.LOG_REFUSED,
         "none were returned");
   }
@@ -67,7 +68,7 @@ final class CatchUpTest {
     ReleaseReads.Page page = published.page(1, 100);
 
     refused(
-        new ReleaseReads.Page(page.statements(), 3, Digest.of(new byte[] {1})),
+        new ReleaseReads.Page(page.statements(), 3, Digest.of(new byte[] {1}), 0),
         LogFault.LOG_FORKED,
         "tree head at 3");
   }
@@ -77,7 +78,7 @@ final class CatchUpTest {
     refused(
         judge(
             published.log(),
-            new ReleaseReads.Page(List.of(), 2, published.log().head().root()),
+            new ReleaseReads.Page(List.of(), 2, published.log().head().root(), 0),
             NOTHING),
         LogFault.LOG_SHRANK,
         "known=3, returned=2");

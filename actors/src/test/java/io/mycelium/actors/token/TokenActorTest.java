@@ -116,7 +116,8 @@ class TokenActorTest {
 
     assertThat(events)
         .containsExactly(
-            new TokenEvent.Expired("ci", "old"), new TokenEvent.Created("ci", "OPERATOR", "b2"));
+            new TokenEvent.Expired("ci", "old"),
+            new TokenEvent.Created("ci", "OPERATOR", "b2", List.of(), null));
     assertThat(before.after(events.getFirst()).revision()).isGreaterThan(before.revision());
   }
 
@@ -148,10 +149,12 @@ class TokenActorTest {
 
     assertThat(TokenDecisions.merge(endingAhead(2), again, List.of(), AHEAD, CLOCK.instant()))
         .containsExactly(
-            new TokenEvent.Expired("t1", "h1"), new TokenEvent.Created("t1", "VIEWER", "new"));
+            new TokenEvent.Expired("t1", "h1"),
+            new TokenEvent.Created("t1", "VIEWER", "new", List.of(), null));
     assertThat(TokenDecisions.merge(full, List.of(CI), List.of(), AHEAD, CLOCK.instant()))
         .containsExactly(
-            new TokenEvent.Expired("t0", "h0"), new TokenEvent.Created("ci", "OPERATOR", "b2"));
+            new TokenEvent.Expired("t0", "h0"),
+            new TokenEvent.Created("ci", "OPERATOR", "b2", List.of(), null));
   }
 
   @Test
@@ -190,7 +193,7 @@ class TokenActorTest {
         TokenEvent.class,
         TokenActor.EVENTS,
         List.of(
-            new TokenEvent.Created("ci", "OPERATOR", "b2"),
+            new TokenEvent.Created("ci", "OPERATOR", "b2", List.of(), null),
             new TokenEvent.Expired("ci", "b2"),
             new TokenEvent.Revoked("ci", "b2")));
     Golden.verify(

@@ -61,12 +61,7 @@ public sealed interface AuditQuery {
   }
 
   /** The causes of a task's state at a time; with {@code all}, also its lineage. */
-  record WhyTask(TaskId task, Instant time, boolean all) implements AuditQuery {
-    /** The causes alone. */
-    public WhyTask(TaskId task, Instant time) {
-      this(task, time, false);
-    }
-  }
+  record WhyTask(TaskId task, Instant time, boolean all) implements AuditQuery {}
 
   /**
    * The origin of the file whose SHA-256 begins with these digits, as known at a time; with {@code

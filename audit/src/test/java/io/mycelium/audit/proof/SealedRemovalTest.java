@@ -158,7 +158,7 @@ final class SealedRemovalTest {
   void endedLogins_andTheProgressOfWebhooks_leaveTheJournal() throws IOException {
     String tokens = "Tokens|api";
     List<TokenEvent> events = new ArrayList<>();
-    events.add(new TokenEvent.Created("ci", "OPERATOR", "kept"));
+    events.add(new TokenEvent.Created("ci", "OPERATOR", "kept", List.of(), null));
     events.add(new TokenEvent.Revoked("stolen", "refused"));
     for (int login = 0; login < 60; login++) {
       events.add(new TokenEvent.Created("oidc:ada", "VIEWER", "" + login, List.of(), log.now()));

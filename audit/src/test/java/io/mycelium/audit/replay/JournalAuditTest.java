@@ -128,7 +128,7 @@ final class JournalAuditTest {
 
   @Test
   void whyTask_thatUsedAnothersLoad_namesThatLoadAndTheLoss() {
-    JsonNode answer = ask(new AuditQuery.WhyTask(new TaskId("t1"), second(40)));
+    JsonNode answer = ask(new AuditQuery.WhyTask(new TaskId("t1"), second(40), false));
 
     assertThat(facts(answer, "items", "type"))
         .containsExactly(
@@ -197,12 +197,12 @@ final class JournalAuditTest {
   @Test
   void queries_thatTheLogCannotAnswer_areRefusedWithTheReason() {
     refuses(new AuditQuery.Diff(second(-1), second(30)), "before the log began");
-    refuses(new AuditQuery.WhyTask(new TaskId("t"), second(30)), "such as t0 and t1");
-    refuses(new AuditQuery.WhyTask(new TaskId("t1"), second(15)), "there was no 't1'");
+    refuses(new AuditQuery.WhyTask(new TaskId("t"), second(30), false), "such as t0 and t1");
+    refuses(new AuditQuery.WhyTask(new TaskId("t1"), second(15), false), "there was no 't1'");
     refuses(
         new AuditQuery.WhyInstance("ab", new ComponentId("count"), second(30)), "no 'ab/count'");
     log.drop("Task|t1", 2);
-    refuses(new AuditQuery.WhyTask(new TaskId("t1"), second(30)), "breaks the hash chain");
+    refuses(new AuditQuery.WhyTask(new TaskId("t1"), second(30), false), "breaks the hash chain");
   }
 
   private void refuses(AuditQuery query, String message) {

@@ -45,7 +45,7 @@ final class PausedTaskTest {
     Lease next = new Lease(TASK, 1, NODE, lease.component(), lease.version(), 2, 2, 1);
     log.task("long", new TaskEvent.Adopted(1, List.of(next), RAN, second(70)));
 
-    assertThat(log.ask(new AuditQuery.WhyTask(TASK, second(80))).toString())
+    assertThat(log.ask(new AuditQuery.WhyTask(TASK, second(80), false)).toString())
         .contains(
             "(incarnation 1) lost",
             "Attempt 1 was paused, because its node was lost",

@@ -169,7 +169,7 @@ final class ReplayPointsTest {
         List.of(
             new AuditQuery.At(time, List.of(ResourceKind.INSTANCES), ""),
             new AuditQuery.Diff(time.minusSeconds(4), time),
-            new AuditQuery.WhyTask(new TaskId("t" + (tasks - 3)), time),
+            new AuditQuery.WhyTask(new TaskId("t" + (tasks - 3)), time, false),
             new AuditQuery.WhyInstance(NODE.value(), COUNTER, time))) {
       var _ = log.ask(query, points);
     }
@@ -220,9 +220,9 @@ final class ReplayPointsTest {
         List.of(
             new AuditQuery.At(time, AuditQuery.KINDS, ""),
             new AuditQuery.Diff(second(second / 2), time),
-            new AuditQuery.WhyTask(new TaskId("t" + Math.min(second / 2, 4)), time),
-            new AuditQuery.WhyTask(new TaskId(latest(log, time)), time),
-            new AuditQuery.WhyTask(new TaskId("long"), time),
+            new AuditQuery.WhyTask(new TaskId("t" + Math.min(second / 2, 4)), time, false),
+            new AuditQuery.WhyTask(new TaskId(latest(log, time)), time, false),
+            new AuditQuery.WhyTask(new TaskId("long"), time, false),
             new AuditQuery.WhyInstance(NODE.value(), new ComponentId("other"), time),
             new AuditQuery.WhyInstance(NODE.value(), COUNTER, time))) {
       assertThat(log.ask(query, points)).as("%s", query).isEqualTo(log.ask(query));

@@ -68,7 +68,7 @@ final class ResidentTrailTest {
 
   @Test
   void whyTask_ofAResident_beginsWithTheRuleAndItsOwnStart() {
-    assertThat(sentences(new AuditQuery.WhyTask(SECOND, second(1))))
+    assertThat(sentences(new AuditQuery.WhyTask(SECOND, second(1), false)))
         .startsWith(
             "'ada' added resident agent: operation 'serve' of counter on all.",
             "Resident agent started task resident.agent.2 in version 1.0.0 on node N: restart.");

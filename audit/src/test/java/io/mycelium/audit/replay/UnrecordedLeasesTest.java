@@ -56,7 +56,8 @@ class UnrecordedLeasesTest {
   }
 
   private String why(String task) {
-    return log.ask(new AuditQuery.WhyTask(new TaskId(task), WrittenLog.second(20))).toString();
+    return log.ask(new AuditQuery.WhyTask(new TaskId(task), WrittenLog.second(20), false))
+        .toString();
   }
 
   @Test

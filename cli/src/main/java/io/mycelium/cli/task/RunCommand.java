@@ -194,7 +194,7 @@ public final class RunCommand extends FleetCommand {
                             new JobBody(
                                 name, template, each.parallel(), List.of(), early, webhook, true)),
                 Unfinished.upload(name, fleet));
-    JobBody body = new JobBody(name, template, each.parallel(), List.of(), pages, webhook);
+    JobBody body = new JobBody(name, template, each.parallel(), List.of(), pages, webhook, null);
     JobFacts submitted =
         Unfinished.job(name, fleet, folder).submitting(err(), () -> report.jobs().submit(body));
     if (Reuse.isWanted(task)) {

@@ -35,7 +35,7 @@ final class FleetDocumentTest {
         FleetDocument.of(YamlField.documents(Path.of("f"), "notify: {ops: {url-env: OPS}}"));
 
     assertThat(document.withUrls(Map.of("OPS", "http://h")::get).file().webhooks())
-        .isEqualTo(Map.of("ops", new FleetFile.WebhookEntry("http://h", "", "json", true)));
+        .isEqualTo(Map.of("ops", new FleetFile.WebhookEntry("http://h", "", "json", true, null)));
     assertThatThrownBy(() -> document.withUrls(_ -> null))
         .hasMessageContainingAll("line 1", "OPS is not set");
     assertThat(Json.write(read(RESIDENT.getBytes(UTF_8)))).doesNotContain("notify");
@@ -137,7 +137,8 @@ final class FleetDocumentTest {
                   "a", new FleetFile.ResidentEntry("c", "o", "*", input, null, Map.of(), "all", 1)),
               Map.of(),
               Map.of(),
-              Map.of("all", Map.of("c:k", text)));
+              Map.of("all", Map.of("c:k", text)),
+              null);
       ByteArrayOutputStream printed = new ByteArrayOutputStream();
       try (TerminalWriter out = new TerminalWriter(printed, UTF_8)) {
         out.write(YamlRecords.write(file));

@@ -102,28 +102,6 @@ public record ProgramSettings(
         DEFAULT_MAX_PAUSE);
   }
 
-  /** Settings without offers. */
-  public ProgramSettings(
-      int maxRunning,
-      long totalMemoryBytes,
-      long defaultMemoryBytes,
-      long maxDiskBytes,
-      Duration stopGrace,
-      Mode sandbox,
-      String path,
-      List<Path> visiblePaths) {
-    this(
-        maxRunning,
-        totalMemoryBytes,
-        defaultMemoryBytes,
-        maxDiskBytes,
-        stopGrace,
-        sandbox,
-        path,
-        visiblePaths,
-        List.of());
-  }
-
   /** Refuses at the start what {@link HostOffers} would refuse for each attempt. */
   private static void requireNotNested(List<HostOffer> offers) {
     for (HostOffer outer : offers) {

@@ -36,11 +36,6 @@ public record PinReport(
     libraries = List.copyOf(libraries);
   }
 
-  /** A report whose findings are all accepted. */
-  public PinReport(PinLint.Linted linted, List<AcceptedPins.Accepted> accepted) {
-    this(linted, accepted, List.of());
-  }
-
   /**
    * The findings that a report does not accept. It matches by rule, class and call, since lines and
    * jar names may differ between builds.

@@ -26,6 +26,7 @@ final class ProgramQueueTest {
             Duration.ofSeconds(1),
             ProgramSettings.Mode.parse("off"),
             "/bin",
+            List.of(),
             List.of()),
         new ProgramQueue.Pace(mostYoung, youth),
         Runnable::run);

@@ -61,7 +61,8 @@ class AcceptedPinsTest {
     PinReport report =
         new PinReport(
             new PinLint.Linted(2, 30, List.of(exitIn("acme.Tool"))),
-            List.of(new AcceptedPins.Accepted(exitIn("acme.Tool"), REASON)));
+            List.of(new AcceptedPins.Accepted(exitIn("acme.Tool"), REASON)),
+            List.of());
     var read = Json.object(report.json());
     assertThat(read).containsEntry("pins", 1L).containsEntry("jars", 2L);
     assertThat(read).containsEntry("classes", 30L);

@@ -20,10 +20,6 @@ public record HttpSettings(
     int maxRestarts,
     Retries retries,
     Environment environment) {
-  /** Without retries and without environment variables. */
-  HttpSettings(Duration connectTimeout, Duration answerTimeout, int maxRedirects, int maxRestarts) {
-    this(connectTimeout, answerTimeout, maxRedirects, maxRestarts, Retries.NONE, name -> null);
-  }
 
   /** For servers on the Internet. */
   public static HttpSettings defaults() {

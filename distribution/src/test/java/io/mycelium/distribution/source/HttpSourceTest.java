@@ -41,7 +41,8 @@ class HttpSourceTest {
   private static final int HEAD_BYTES = 77;
   private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d+)");
   private static final HttpSettings SETTINGS =
-      new HttpSettings(Duration.ofSeconds(20), Duration.ofSeconds(20), 2, 1);
+      new HttpSettings(
+          Duration.ofSeconds(20), Duration.ofSeconds(20), 2, 1, Retries.NONE, name -> null);
 
   /** What the server does with a request. */
   private interface Handler {
@@ -245,7 +246,9 @@ class HttpSourceTest {
   @Test
   void open_whenTheServerNeverAnswers_timesOut() {
     handler = this::waitForTheEnd;
-    HttpSettings hasty = new HttpSettings(Duration.ofSeconds(20), Duration.ofMillis(100), 2, 1);
+    HttpSettings hasty =
+        new HttpSettings(
+            Duration.ofSeconds(20), Duration.ofMillis(100), 2, 1, Retries.NONE, name -> null);
     try (HttpSource quick = open(URI.create(base()), hasty);
         SourceSession session = quick.session(content.layout())) {
       assertFails(session::available, "no answer", "timed out");
@@ -310,7 +313,9 @@ class HttpSourceTest {
 
   @Test
   void close_fromAnotherThread_endsAWaitingFetch() throws InterruptedException {
-    HttpSettings patient = new HttpSettings(Duration.ofSeconds(20), Duration.ofMinutes(5), 2, 1);
+    HttpSettings patient =
+        new HttpSettings(
+            Duration.ofSeconds(20), Duration.ofMinutes(5), 2, 1, Retries.NONE, name -> null);
     CountDownLatch asked = new CountDownLatch(1);
     handler =
         exchange -> {

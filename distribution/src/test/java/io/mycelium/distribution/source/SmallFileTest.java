@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Timeout;
 
 final class SmallFileTest {
   private static final HttpSettings SETTINGS =
-      new HttpSettings(Duration.ofSeconds(20), Duration.ofSeconds(4), 0, 0);
+      new HttpSettings(
+          Duration.ofSeconds(20), Duration.ofSeconds(4), 0, 0, Retries.NONE, name -> null);
 
   @Test
   @Timeout(20)

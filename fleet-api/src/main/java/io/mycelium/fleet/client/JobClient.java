@@ -41,7 +41,7 @@ public final class JobClient {
 
   /** Submits a job of any size. Repeating the call continues the same job. */
   public JobFacts submit(String name, TaskTemplate task, int parallel, Stream<JobItem> items) {
-    return submit(new JobBody(name, task, parallel, List.of(), store(items)));
+    return submit(new JobBody(name, task, parallel, List.of(), store(items), null, null));
   }
 
   /** Submits a job with one request. */

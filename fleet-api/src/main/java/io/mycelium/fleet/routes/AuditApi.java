@@ -366,12 +366,7 @@ public final class AuditApi {
       @Field(of = UnknownBundleFacts.class) List<Resource> unknown,
       @Field(required = true) List<String> notes,
       @Field("The types of package that this version searches images for") List<String> searchable)
-      implements ApiRecord {
-    /** The answer of a node that does not say what images were searched for. */
-    public Libraries(List<String> purls, List<Resource> unknown, List<String> notes) {
-      this(purls, unknown, notes, List.of());
-    }
-  }
+      implements ApiRecord {}
 
   /** A bundle without a readable SBOM, or an image, whose SBOM has only some types of package. */
   public record UnknownBundleFacts(

@@ -30,16 +30,6 @@ public record FleetFile(
     webhooks = webhooks == null || webhooks.isEmpty() ? null : webhooks;
   }
 
-  /** A file without webhooks. */
-  public FleetFile(
-      Map<String, ServiceEntry> services,
-      Map<String, ResidentEntry> residents,
-      Map<String, ScheduleEntry> schedules,
-      Map<String, UpdatePolicyEntry> updatePolicies,
-      Map<String, Map<String, String>> settings) {
-    this(services, residents, schedules, updatePolicies, settings, null);
-  }
-
   /** The same file with these webhooks. */
   public FleetFile withWebhooks(Map<String, WebhookEntry> others) {
     return new FleetFile(services, residents, schedules, updatePolicies, settings, others);
@@ -83,36 +73,6 @@ public record FleetFile(
       @Field(orElse = "\"" + ServicesApi.DEFAULT_DRAIN_TIMEOUT + "\"") String drainTimeout,
       @Field(omitEmpty = true, value = ServicesApi.HOSTS) List<String> hosts)
       implements ApiRecord, TaskFields {
-
-    /** A service without host names. */
-    public ServiceEntry(
-        String component,
-        String operation,
-        String versions,
-        @Nullable JsonNode input,
-        byte @Nullable [] inputBase64,
-        Map<String, JsonNode> options,
-        String on,
-        String replicas,
-        int port,
-        int connections,
-        String idle,
-        String drainTimeout) {
-      this(
-          component,
-          operation,
-          versions,
-          input,
-          inputBase64,
-          options,
-          on,
-          replicas,
-          port,
-          connections,
-          idle,
-          drainTimeout,
-          List.of());
-    }
 
     /** The rule of a request, whose fields have other names and defaults. */
     public static ServiceEntry of(ServicesApi.ServiceBody body) {
@@ -185,40 +145,6 @@ public record FleetFile(
     public @Nullable String webhook() {
       return "".equals(webhook) ? null : webhook;
     }
-
-    /** A schedule without a webhook. */
-    public ScheduleEntry(
-        String component,
-        String operation,
-        String versions,
-        @Nullable JsonNode input,
-        byte @Nullable [] inputBase64,
-        Map<String, JsonNode> options,
-        String cron,
-        String timeZone,
-        String overlap,
-        String missed,
-        @Nullable Boolean paused,
-        List<NamedFile> files,
-        List<String> pages,
-        int parallel) {
-      this(
-          component,
-          operation,
-          versions,
-          input,
-          inputBase64,
-          options,
-          cron,
-          timeZone,
-          overlap,
-          missed,
-          paused,
-          files,
-          pages,
-          parallel,
-          null);
-    }
   }
 
   /** A webhook. */
@@ -234,11 +160,6 @@ public record FleetFile(
     /** Treats an empty heartbeat as none, since a missing field is read as empty. */
     public WebhookEntry {
       heartbeat = "".equals(heartbeat) ? null : heartbeat;
-    }
-
-    /** A webhook without heartbeats. */
-    public WebhookEntry(String url, String urlEnv, String format, boolean problems) {
-      this(url, urlEnv, format, problems, null);
     }
 
     @Override

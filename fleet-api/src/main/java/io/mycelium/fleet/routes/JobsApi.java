@@ -214,27 +214,6 @@ public final class JobsApi {
     public JobBody {
       webhook = "".equals(webhook) ? null : webhook;
     }
-
-    /** A job whose files are uploaded. */
-    public JobBody(
-        String name,
-        @Nullable TaskTemplate task,
-        int parallel,
-        List<JobItem> items,
-        List<String> pages,
-        @Nullable String webhook) {
-      this(name, task, parallel, items, pages, webhook, null);
-    }
-
-    /** A job without a webhook. */
-    public JobBody(
-        String name,
-        @Nullable TaskTemplate task,
-        int parallel,
-        List<JobItem> items,
-        List<String> pages) {
-      this(name, task, parallel, items, pages, null);
-    }
   }
 
   /** The progress of a job. */
@@ -268,50 +247,6 @@ public final class JobsApi {
       @Field("True if all items that count as running still wait for a node; otherwise absent")
           @Nullable Boolean unplaced)
       implements ApiRecord {
-    /** A job without warnings. */
-    public JobFacts(
-        String job,
-        String component,
-        String operation,
-        String state,
-        int items,
-        int succeeded,
-        int failed,
-        int running,
-        int waiting,
-        int parallel,
-        Instant submitted,
-        String principal,
-        String reason,
-        @Nullable List<JobItemFacts> failures,
-        @Nullable Integer reused,
-        @Nullable List<String> leftOut,
-        @Nullable String content) {
-      this(
-          job, component, operation, state, items, succeeded, failed, running, waiting, parallel,
-          submitted, principal, reason, failures, reused, leftOut, content, null, null);
-    }
-
-    /** A job without reuse. */
-    public JobFacts(
-        String job,
-        String component,
-        String operation,
-        String state,
-        int items,
-        int succeeded,
-        int failed,
-        int running,
-        int waiting,
-        int parallel,
-        Instant submitted,
-        String principal,
-        String reason,
-        @Nullable List<JobItemFacts> failures) {
-      this(
-          job, component, operation, state, items, succeeded, failed, running, waiting, parallel,
-          submitted, principal, reason, failures, null, null, null);
-    }
 
     /** Whether no item is open. */
     public boolean hasEnded() {

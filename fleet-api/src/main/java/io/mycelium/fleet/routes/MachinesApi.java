@@ -70,22 +70,6 @@ public final class MachinesApi {
               max = 31_536_000)
           @Nullable Long forgetAfterSeconds)
       implements ApiRecord {
-    /** An order whose workers are not ephemeral. */
-    public JoinTokenOrder(
-        long ttlSeconds,
-        int uses,
-        String zone,
-        boolean authority,
-        @Nullable Boolean worker,
-        @Nullable Boolean promotable) {
-      this(ttlSeconds, uses, zone, authority, worker, promotable, null);
-    }
-
-    /** An order without promotion. */
-    public JoinTokenOrder(
-        long ttlSeconds, int uses, String zone, boolean authority, @Nullable Boolean worker) {
-      this(ttlSeconds, uses, zone, authority, worker, null);
-    }
 
     /** Whether the token admits only workers. */
     public boolean forWorkers() {
@@ -108,22 +92,7 @@ public final class MachinesApi {
       boolean promotable,
       String creator,
       @Field("Only if its workers are ephemeral") @Nullable Long forgetAfterSeconds)
-      implements ApiRecord {
-    /** A token whose workers are not ephemeral. */
-    public JoinTokenFacts(
-        @Nullable String token,
-        String id,
-        Instant expires,
-        int uses,
-        int used,
-        String zone,
-        boolean authority,
-        boolean worker,
-        boolean promotable,
-        String creator) {
-      this(token, id, expires, uses, used, zone, authority, worker, promotable, creator, null);
-    }
-  }
+      implements ApiRecord {}
 
   private MachinesApi() {}
 }

@@ -79,16 +79,6 @@ public final class NotifyApi {
       heartbeat = "".equals(heartbeat) ? null : heartbeat;
     }
 
-    /** A request that leaves the heartbeat as it is. */
-    public WebhookBody(
-        String name,
-        String url,
-        @Nullable String format,
-        @Nullable Boolean problems,
-        boolean replace) {
-      this(name, url, format, problems, replace, null);
-    }
-
     @Override
     public String toString() {
       return "WebhookBody[name=%s]".formatted(name);
@@ -105,18 +95,7 @@ public final class NotifyApi {
           String delivered,
       @Field("Why the latest delivery failed") String reason,
       @Field("The time between its heartbeats; empty if it gets none") String heartbeat)
-      implements ApiRecord {
-    /** A webhook without heartbeats. */
-    public WebhookFacts(
-        String webhook,
-        String format,
-        boolean problems,
-        String state,
-        String delivered,
-        String reason) {
-      this(webhook, format, problems, state, delivered, reason, "");
-    }
-  }
+      implements ApiRecord {}
 
   /** The key of a webhook's signatures. */
   public record WebhookKeyFacts(String webhook, @Field("whsec_ and 32 bytes in base64") String key)

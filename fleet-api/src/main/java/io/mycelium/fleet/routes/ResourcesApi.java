@@ -99,12 +99,7 @@ public final class ResourcesApi {
           .fails(INVALID);
 
   /** The end of the release log, and the index of its latest summary or 0. */
-  public record StatementReportFacts(long lastIndex, long summary) implements ApiRecord {
-    /** A log without a summary. */
-    public StatementReportFacts(long lastIndex) {
-      this(lastIndex, 0);
-    }
-  }
+  public record StatementReportFacts(long lastIndex, long summary) implements ApiRecord {}
 
   /** A statement in words, or only its signed bytes. */
   public record StatementFacts(

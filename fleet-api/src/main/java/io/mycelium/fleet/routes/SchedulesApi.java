@@ -92,21 +92,6 @@ public final class SchedulesApi {
       webhook = "".equals(webhook) ? null : webhook;
     }
 
-    /** A schedule without a webhook. */
-    public ScheduleBody(
-        String name,
-        String cron,
-        String timeZone,
-        String overlap,
-        String missed,
-        boolean replace,
-        @Nullable TaskTemplate task,
-        int parallel,
-        List<JobItem> items,
-        List<String> pages) {
-      this(name, cron, timeZone, overlap, missed, replace, task, parallel, items, pages, null);
-    }
-
     /** A schedule of single tasks, with the defaults. */
     public static ScheduleBody of(String name, String cron, String timeZone, TaskTemplate task) {
       return new ScheduleBody(
@@ -119,7 +104,8 @@ public final class SchedulesApi {
           task,
           JobsApi.FOLLOW_FLEET,
           List.of(),
-          List.of());
+          List.of(),
+          null);
     }
   }
 
@@ -142,29 +128,7 @@ public final class SchedulesApi {
       @Field("The last ten runs that ended or were skipped, then the open ones")
           List<ScheduleRunFacts> runs,
       @Field(name = "notify", value = NotifyApi.OF_RUNS) @Nullable String webhook)
-      implements ApiRecord {
-    /** A schedule without a webhook. */
-    public ScheduleFacts(
-        String schedule,
-        String component,
-        String operation,
-        String cron,
-        String timeZone,
-        String overlap,
-        String missed,
-        int items,
-        String principal,
-        String state,
-        String next,
-        List<String> nextTimes,
-        String last,
-        String reason,
-        List<ScheduleRunFacts> runs) {
-      this(
-          schedule, component, operation, cron, timeZone, overlap, missed, items, principal, state,
-          next, nextTimes, last, reason, runs, null);
-    }
-  }
+      implements ApiRecord {}
 
   /** One run of a schedule. */
   public record ScheduleRunFacts(

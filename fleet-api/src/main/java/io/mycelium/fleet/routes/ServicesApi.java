@@ -112,40 +112,6 @@ public final class ServicesApi {
       @Field(omitEmpty = true, value = HOSTS) List<String> hosts)
       implements ApiRecord {
 
-    /** A service without host names. */
-    public ServiceBody(
-        String name,
-        boolean replace,
-        String component,
-        String versions,
-        String operation,
-        byte @Nullable [] input,
-        @Nullable JsonNode inputJson,
-        Map<String, JsonNode> options,
-        String on,
-        String replicas,
-        int port,
-        int connections,
-        String idle,
-        String drainTimeout) {
-      this(
-          name,
-          replace,
-          component,
-          versions,
-          operation,
-          input,
-          inputJson,
-          options,
-          on,
-          replicas,
-          port,
-          connections,
-          idle,
-          drainTimeout,
-          List.of());
-    }
-
     /** The same with these host names. */
     public ServiceBody withHosts(List<String> names) {
       return new ServiceBody(
@@ -183,13 +149,14 @@ public final class ServicesApi {
           port,
           DEFAULT_CONNECTIONS,
           DEFAULT_IDLE,
-          DEFAULT_DRAIN_TIMEOUT);
+          DEFAULT_DRAIN_TIMEOUT,
+          List.of());
     }
 
     /** The template of its replicas. */
     public TaskSubmission task() {
       return new TasksApi.ResidentBody(
-              name, on, replace, component, versions, operation, input, inputJson, options)
+              name, on, replace, component, versions, operation, input, inputJson, options, null)
           .task();
     }
   }
@@ -214,45 +181,7 @@ public final class ServicesApi {
       @Field("The replicas that get new connections") List<ReplicaFacts> endpoints,
       @Field("The replicas that start or stop") List<ReplicaFacts> others,
       @Field(HOSTS) List<String> hosts)
-      implements ApiRecord {
-    /** A service without host names. */
-    public ServiceFacts(
-        String service,
-        String component,
-        int port,
-        String replicas,
-        String state,
-        int healthy,
-        int wanted,
-        String version,
-        String reason,
-        String versions,
-        String operation,
-        String on,
-        long openConnections,
-        List<String> addresses,
-        List<ReplicaFacts> endpoints,
-        List<ReplicaFacts> others) {
-      this(
-          service,
-          component,
-          port,
-          replicas,
-          state,
-          healthy,
-          wanted,
-          version,
-          reason,
-          versions,
-          operation,
-          on,
-          openConnections,
-          addresses,
-          endpoints,
-          others,
-          List.of());
-    }
-  }
+      implements ApiRecord {}
 
   /** One replica of a service. */
   public record ReplicaFacts(

@@ -373,19 +373,6 @@ public final class TasksApi {
           Map<String, JsonNode> options,
       @Field("How many nodes an update replaces at once; 1 by default") @Nullable Integer batch)
       implements ApiRecord {
-    /** A resident that updates one node at a time. */
-    public ResidentBody(
-        String name,
-        String on,
-        boolean replace,
-        String component,
-        String versions,
-        String operation,
-        byte @Nullable [] input,
-        @Nullable JsonNode inputJson,
-        Map<String, JsonNode> options) {
-      this(name, on, replace, component, versions, operation, input, inputJson, options, null);
-    }
 
     /** The template of its tasks. */
     public TaskSubmission task() {
@@ -419,38 +406,7 @@ public final class TasksApi {
           boolean confirmed,
       @Field("Sentences on copies that no erasure reaches, such as backups")
           List<String> outOfReach)
-      implements ApiRecord {
-    /** The facts that version 0.3.0 has. */
-    public ErasureFacts(
-        boolean done,
-        long eventsRead,
-        int deletedFiles,
-        Map<String, String> keptFiles,
-        List<String> pendingNodes,
-        int erasedTasks,
-        List<String> notes) {
-      this(
-          done,
-          eventsRead,
-          deletedFiles,
-          keptFiles,
-          pendingNodes,
-          erasedTasks,
-          notes,
-          false,
-          List.of());
-    }
-
-    /** The facts that version 0.2.0 has. */
-    public ErasureFacts(
-        boolean done,
-        long eventsRead,
-        int deletedFiles,
-        Map<String, String> keptFiles,
-        List<String> pendingNodes) {
-      this(done, eventsRead, deletedFiles, keptFiles, pendingNodes, 0, List.of());
-    }
-  }
+      implements ApiRecord {}
 
   private TasksApi() {}
 }

@@ -196,7 +196,8 @@ final class NodeSettingsTest {
                     Duration.ofSeconds(4),
                     ProgramSettings.Mode.AUTO,
                     "/opt/bin",
-                    List.of(Path.of("/opt"))),
+                    List.of(Path.of("/opt")),
+                    List.of()),
                 new ComponentValues(Map.of())));
   }
 

@@ -111,7 +111,8 @@ final class ConfigEndToEnd {
             Map.of(),
             Map.of(),
             Map.of("greeter", new FleetFile.UpdatePolicyEntry("manual", List.of(), "")),
-            Map.of("all", Map.of("cpus", "3")));
+            Map.of("all", Map.of("cpus", "3")),
+            null);
 
     assertThat(refused("apply --prune -f WORK/bad.yaml"))
         .contains("line 3, field 'schedules.never'", "line 5, field 'residents.absent'");

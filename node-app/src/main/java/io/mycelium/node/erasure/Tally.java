@@ -78,7 +78,7 @@ final class Tally {
 
   synchronized TasksApi.ErasureFacts progress() {
     return new TasksApi.ErasureFacts(
-        false, eventsRead, files, Map.of(), List.of(), erased, List.of());
+        false, eventsRead, files, Map.of(), List.of(), erased, List.of(), false, List.of());
   }
 
   synchronized TasksApi.ErasureFacts result(List<String> notes) {

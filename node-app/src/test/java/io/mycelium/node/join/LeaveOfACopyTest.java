@@ -32,7 +32,7 @@ final class LeaveOfACopyTest {
     MemoryRecords store = new MemoryRecords();
     AdmittingNode member = new AdmittingNode(fleet, store, new Roster(store, _ -> false), CLOCK);
     try {
-      JoinTokenOrder order = new JoinTokenOrder(60, 1, "", false, true);
+      JoinTokenOrder order = new JoinTokenOrder(60, 1, "", false, true, null, null);
       JoinToken token = member.admission().newToken();
       var _ = member.admission().tokens().create(token.secret(), order, "admin");
       var _ = new JoinClient(worker, token, "", CLOCK).join(member.url(), null, null, true);

@@ -89,7 +89,7 @@ final class WorkerJoinTest {
   }
 
   private JoinToken token(boolean authority, boolean worker) throws IOException {
-    JoinTokenOrder order = new JoinTokenOrder(60, 10, "", authority, worker);
+    JoinTokenOrder order = new JoinTokenOrder(60, 10, "", authority, worker, null, null);
     JoinToken token = founder.admission().newToken();
     var _ = founder.admission().tokens().create(token.secret(), order, "admin");
     return token;

@@ -83,7 +83,7 @@ public final class FakeFleet {
   }
 
   Webhook add(String name, String format) {
-    return webhooks.add(new WebhookBody(name, URL, format, null, false), ADMIN);
+    return webhooks.add(new WebhookBody(name, URL, format, null, false, null), ADMIN);
   }
 
   /** A member that knows only what is stored. */

@@ -98,7 +98,8 @@ final class NotifierTest {
   @Test
   void webhook_addedLater_getsTheOpenProblems_butNotTheJobsOfAnother() {
     fleet.add("ops", "json");
-    fleet.webhooks.add(new WebhookBody("jobs", FakeFleet.URL, null, false, false), FakeFleet.ADMIN);
+    fleet.webhooks.add(
+        new WebhookBody("jobs", FakeFleet.URL, null, false, false, null), FakeFleet.ADMIN);
     fleet.problems.add(FakeFleet.down(1));
     fleet.run(20, member);
     fleet.add("late", "json");

@@ -34,7 +34,8 @@ final class WebhooksTest {
   }
 
   private Webhook add(String name, String url, boolean replace) {
-    return fleet.webhooks.add(new WebhookBody(name, url, null, null, replace), FakeFleet.ADMIN);
+    return fleet.webhooks.add(
+        new WebhookBody(name, url, null, null, replace, null), FakeFleet.ADMIN);
   }
 
   private ApplyPlan plan(Map<String, WebhookEntry> file, Principal who) {
@@ -43,7 +44,7 @@ final class WebhooksTest {
   }
 
   private static Map<String, WebhookEntry> file(String name, String url, String format) {
-    return Map.of(name, new WebhookEntry(url, "", format, true));
+    return Map.of(name, new WebhookEntry(url, "", format, true, null));
   }
 
   @Test

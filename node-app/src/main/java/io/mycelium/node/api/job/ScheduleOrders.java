@@ -70,7 +70,8 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
                         body.parallel(),
                         body.items(),
                         body.pages(),
-                        body.webhook()),
+                        body.webhook(),
+                        null),
                     by),
                 stored));
     Scheduling options = rule.plan().template().work().options();

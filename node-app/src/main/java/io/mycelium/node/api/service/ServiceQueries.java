@@ -156,6 +156,6 @@ public record ServiceQueries(EntityClient asking) implements Listing {
         name,
         new ServiceFacts(
             name, "", 0, "", "unknown", 0, 0, "", reason, "", "", "", 0, List.of(), List.of(),
-            List.of()));
+            List.of(), List.of()));
   }
 }

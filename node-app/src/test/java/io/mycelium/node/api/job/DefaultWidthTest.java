@@ -37,7 +37,7 @@ final class DefaultWidthTest {
   @Test
   void request_withoutANumber_lacksTheFieldThatAnOlderNodeWouldRefuse() {
     JobsApi.JobBody job =
-        new JobsApi.JobBody("books", null, JobsApi.FOLLOW_FLEET, List.of(), List.of());
+        new JobsApi.JobBody("books", null, JobsApi.FOLLOW_FLEET, List.of(), List.of(), null, null);
 
     assertThat(Json.write(job)).doesNotContain("parallel");
     assertThat(Records.readStrictly(Json.MAPPER.valueToTree(job), JobsApi.JobBody.class).parallel())

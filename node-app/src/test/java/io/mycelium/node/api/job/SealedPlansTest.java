@@ -80,7 +80,7 @@ final class SealedPlansTest {
     Digest used = store(page("used"));
     var _ = store(page("unused"));
     log.seal(LogSealer.FILE_BYTES);
-    JobBody job = new JobBody("books", TASK, 1, List.of(), List.of(used.hex()));
+    JobBody job = new JobBody("books", TASK, 1, List.of(), List.of(used.hex()), null, null);
     JobPlans plans = plans(folder);
 
     var _ = plans.plan(job, ADA);

@@ -96,6 +96,7 @@ final class ResourceTypesTest {
 
     assertThat(
             Json.write(LiveFleetFile.fileOf(Map.of("residents", residents, "settings", settings))))
-        .isEqualTo(Json.write(new FleetFile(Map.of(), residents, Map.of(), Map.of(), settings)));
+        .isEqualTo(
+            Json.write(new FleetFile(Map.of(), residents, Map.of(), Map.of(), settings, null)));
   }
 }

@@ -136,7 +136,7 @@ final class EntityChecksTest {
 
     assertThat(listed(board, ProblemCode.EXPIRES))
         .containsExactly("token/ci" + says, "token/old" + says);
-    store(new TokenEvent.Created("ci", "VIEWER", hash("new")));
+    store(new TokenEvent.Created("ci", "VIEWER", hash("new"), List.of(), null));
     now = now.plusSeconds(60);
     assertThat(listed(board, ProblemCode.EXPIRES)).containsExactly("token/old" + says);
     accepted = end;
@@ -164,7 +164,8 @@ final class EntityChecksTest {
 
   @Test
   void volume_withACopyOnANodeThatIsDown_isListedAfterAMinute() {
-    Payload any = JobActor.EVENTS.encode(new JobEvent.Retried(new Submitter("ada", "ADMIN", "")));
+    Payload any =
+        JobActor.EVENTS.encode(new JobEvent.Retried(new Submitter("ada", "ADMIN", ""), null, null));
     journal.write(KeyValueActor.KEY.name() + "|" + VolumeList.STORE, 0, any);
     answers.put(
         KeyValueActor.KEY.name(),
@@ -188,7 +189,8 @@ final class EntityChecksTest {
 
   @Test
   void volume_withDamage_isListedAtOnce_andARepairUntilItIsAccepted() {
-    Payload any = JobActor.EVENTS.encode(new JobEvent.Retried(new Submitter("ada", "ADMIN", "")));
+    Payload any =
+        JobActor.EVENTS.encode(new JobEvent.Retried(new Submitter("ada", "ADMIN", ""), null, null));
     journal.write(KeyValueActor.KEY.name() + "|" + VolumeList.STORE, 0, any);
     answers.put(
         KeyValueActor.KEY.name(),

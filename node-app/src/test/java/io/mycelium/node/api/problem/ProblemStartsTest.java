@@ -96,7 +96,8 @@ final class ProblemStartsTest {
     return new ServiceProblems(LIMIT, START)
             .of(
                 new ServiceReply.Description(
-                    "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), null, null),
+                    "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), List.of(),
+                    List.of()),
                 history(reader, ServiceActor.EVENTS))
             .stream()
             .findFirst();
@@ -150,7 +151,7 @@ final class ProblemStartsTest {
     Scaling scaling = new Scaling(1, 1, 1, Duration.ofMinutes(1));
     ServiceRule rule = new ServiceRule(RULE, scaling, 80, Duration.ZERO, List.of(hosts));
     return new ServiceReply.Description(
-        name, rule, status, "", 1, 0, List.of(), List.of(), null, null);
+        name, rule, status, "", 1, 0, List.of(), List.of(), List.of(), List.of());
   }
 
   @Test
@@ -251,7 +252,7 @@ final class ProblemStartsTest {
 
     assertThat(jobs.after(Instant.EPOCH)).hasSize(2);
     assertThat(journal.rowsRead()).isLessThan(15);
-    journal.write("Job|retried", 41, JobActor.EVENTS.encode(new JobEvent.Retried(ADA)));
+    journal.write("Job|retried", 41, JobActor.EVENTS.encode(new JobEvent.Retried(ADA, null, null)));
     assertThat(jobs.after(hour(29)))
         .extracting(each -> each.problem().since())
         .containsExactly(hour(30));
@@ -311,7 +312,7 @@ final class ProblemStartsTest {
                 List.of(),
                 List.of(healthy(9, revision)),
                 stopped,
-                null),
+                List.of()),
             history(onsets, ServiceActor.EVENTS));
   }
 
@@ -401,7 +402,7 @@ final class ProblemStartsTest {
   @Test
   void openJob_isAProblem_ifItIsBlockedOrHasFailed_butNotIfItQueues() {
     JobEvent ended = new JobEvent.Ended();
-    JobEvent retried = new JobEvent.Retried(ADA);
+    JobEvent retried = new JobEvent.Retried(ADA, null, null);
     assertThat(openJob("queued", false)).isEmpty();
     assertThat(openJob("blocked", true)).contains("its next items can't start");
     assertThat(openJob("failing", false, ITEM_FAILED))

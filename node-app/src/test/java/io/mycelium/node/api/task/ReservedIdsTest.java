@@ -80,7 +80,16 @@ final class ReservedIdsTest {
       Scaling scaling = new Scaling(1, 1, 1, Duration.ofMinutes(1));
       ServiceRule rule = new ServiceRule(tasks, scaling, 80, Duration.ZERO, List.of());
       return new ServiceReply.Description(
-          name, rule, ServiceReply.Status.RUNNING, "", 1, 0, List.of(), List.of(), null, null);
+          name,
+          rule,
+          ServiceReply.Status.RUNNING,
+          "",
+          1,
+          0,
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of());
     }
   }
 }
