@@ -23,8 +23,7 @@ record Request(
     List<String> until,
     boolean keepGoing) {
   /**
-   * Reads a pipeline, or JSON with it as {@code text} or {@code strict-text}. Version 0.1.0 ignores
-   * the options beside the first, and refuses the second.
+   * Reads a pipeline, or JSON with it as {@code text} or, beside options, as {@code strict-text}.
    */
   static Request read(byte[] input) {
     Map<String, @Nullable Object> fields = fields(input);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * one, and keeps the epochs that have left the store.
  */
 final class GroupStore {
-  /** The newest epochs stay in the store, where version 0.2.0 reads them. */
+  /** The number of newest epochs that stay in the store. */
   static final int STORED_EPOCHS = 256;
 
   private static final int FORMAT = 1;

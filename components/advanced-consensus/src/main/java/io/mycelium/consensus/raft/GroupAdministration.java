@@ -90,11 +90,6 @@ record GroupAdministration(Roster roster, GroupClient client, ExecutorService ex
                     new IllegalStateException(
                         "a recovery needs a running Raft member, but none answers: "
                             + client.diagnosis().causes()));
-    if (old.tokenFloor() > 0 && roster.isOld(seed.peer().node())) {
-      throw new IllegalStateException(
-          "node %s has the most data, but runs advanced-consensus 0.1.0, which would repeat fencing tokens; update it there first"
-              .formatted(seed.peer().node()));
-    }
     if (!confirmed) {
       throw new IllegalArgumentException(
           ("a recovery would continue with %s on node %s and lose all later writes; if the missing"

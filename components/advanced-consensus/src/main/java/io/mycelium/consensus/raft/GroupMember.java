@@ -176,8 +176,7 @@ final class GroupMember {
     }
     List<Peer> founders = decisions().founders(founding.isOver());
     if (!founders.isEmpty()) {
-      long nowMs = roster.hasOldCandidate() ? 0 : InstantSource.system().millis();
-      roster.replace(Optional.empty(), Charter.first(founders, nowMs));
+      roster.replace(Optional.empty(), Charter.first(founders, InstantSource.system().millis()));
     }
   }
 

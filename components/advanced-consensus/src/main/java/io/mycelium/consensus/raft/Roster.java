@@ -121,20 +121,6 @@ final class Roster {
         .toList();
   }
 
-  /** Whether a candidate runs version 0.1.0, which ignores the token floor of a first group. */
-  boolean hasOldCandidate() {
-    return entries.values().stream()
-        .filter(entry -> entry.key().startsWith(CANDIDATES) && !entry.deleted())
-        .anyMatch(entry -> !Fields.of(entry.value()).has("problem"));
-  }
-
-  /** Whether this node's candidate runs version 0.1.0. */
-  boolean isOld(NodeId node) {
-    return live(CANDIDATES + node.value())
-        .filter(it -> !Fields.of(it.value()).has("problem"))
-        .isPresent();
-  }
-
   /** The same peer with the address that it announced last. */
   Peer located(Peer peer) {
     return live(CANDIDATES + peer.node().value())

@@ -116,9 +116,7 @@ final class CopyKeeper implements Runnable {
         answer = Wire.receive(stream);
       }
       Link link = Link.over(stream, storage.context().executor());
-      Optional<Label> label =
-          Optional.of(primary.label().at(answer.number("branch"), answer.number("generation")))
-              .filter(_ -> answer.has("generation"));
+      Label label = primary.label().at(answer.number("branch"), Peers.generation(node, answer));
       primary
           .repairs()
           .learn(node, Optional.of(answer.flag("checksums")).filter(_ -> answer.has("checksums")));

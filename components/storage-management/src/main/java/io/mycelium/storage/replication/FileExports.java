@@ -96,7 +96,10 @@ final class FileExports {
     return Path.of(file + ".pid");
   }
 
-  /** It does not touch the file, whose requests need this JVM's threads while they block one. */
+  /**
+   * Whether a daemon serves the file. This looks at the daemon's process and not at the file: this
+   * JVM answers the requests to that FUSE mount, so a thread that accesses it could deadlock.
+   */
   private static boolean isServed(Path file, VolumeRecord volume) {
     try {
       Path commandLine = Path.of("/proc", Files.readString(pidFile(file)).strip() + "/cmdline");

@@ -112,17 +112,12 @@ public final class Health {
         : reportOf(node).isPresent();
   }
 
-  /** Throws unless a node serves volumes, has this much room, and is of a version that moves. */
+  /** Throws unless a node serves volumes and has this much room. */
   public void requireReady(NodeId node, long bytes) {
     if (!serves(node)) {
       throw Wire.unavailable(notServing(node));
     }
     Fields report = reportOf(node).orElseThrow();
-    if (!report.has("faults")) {
-      throw Wire.unavailable(
-          "node %s runs an older storage-management; wait until 'mycelium describe resident storage' shows its update"
-              .formatted(node));
-    }
     if (report.number("bytes") < bytes) {
       throw new VolumeException(
           VolumeException.Reason.NO_SPACE,

@@ -12,7 +12,6 @@ import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
@@ -48,11 +47,10 @@ final class LocalCopies {
   /**
    * Opens a copy for the primary that the store names, once the previous session is over.
    *
-   * @param newest the primary's generation; empty if its version keeps no labels
+   * @param newest the primary's generation
    * @throws VolumeException with {@code CONFLICT} if the copy is listed as current, but is not
    */
-  synchronized OpenCopy open(
-      String name, String id, NodeId primary, long epoch, OptionalLong newest)
+  synchronized OpenCopy open(String name, String id, NodeId primary, long epoch, long newest)
       throws IOException, InterruptedException {
     var _ = inEpoch(name, id, primary, epoch);
     end(id);
@@ -62,8 +60,7 @@ final class LocalCopies {
       label =
           volume.copies().current().contains(storage.self())
               ? current(volume)
-              : outdated(volume, newest.orElse(Long.MAX_VALUE));
-      label = newest.isEmpty() ? label.at(0, 0) : label;
+              : outdated(volume, newest);
       if (!storage.files().stored(id).equals(Optional.of(label))) {
         storage.files().write(label);
       }

@@ -16,7 +16,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /** Answers the streams that {@link Peers} opens on other nodes. */
 record PeerStreams(Storage storage, LocalCopies copies, Primaries primaries)
@@ -67,26 +66,23 @@ record PeerStreams(Storage storage, LocalCopies copies, Primaries primaries)
 
   private void copy(NodeId from, Fields request, ByteChannel stream)
       throws IOException, InterruptedException {
-    OptionalLong newest =
-        request.has("generation")
-            ? OptionalLong.of(request.number("generation"))
-            : OptionalLong.empty();
     copies
-        .open(request.text("name"), request.text("id"), from, request.number("epoch"), newest)
+        .open(
+            request.text("name"),
+            request.text("id"),
+            from,
+            request.number("epoch"),
+            Peers.generation(from, request))
         .serve(stream);
   }
 
   private void client(NodeId from, Fields request, ByteChannel stream) throws InterruptedException {
     Client client = Client.of(request.text("export"), from);
     Session session = primaries.of(client.volume()).admit(client, () -> Wire.close(stream));
-    // A gateway of 0.1.0 only closes the stream, both for a client that leaves and when it stops.
     new Connection(stream, session, storage.context().executor())
         .serve(
             sizeBytes ->
                 Wire.send(stream, Map.of("size", sizeBytes, "uptime-ms", Reboots.uptimeMillis())),
-            e ->
-                !request.flag("disconnects")
-                    && e instanceof EOFException
-                    && new Peers(storage).freeBytes(from) >= 0);
+            _ -> false);
   }
 }

@@ -5,6 +5,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
 import java.time.Duration;
@@ -37,6 +38,16 @@ record Peers(Storage storage) {
 
   static Map<String, Object> naming(VolumeRecord volume) {
     return Map.of("name", volume.name(), "id", volume.id(), "epoch", volume.copies().epoch());
+  }
+
+  /** The generation of a copy in a request or an answer. Replication is not safe without it. */
+  static long generation(NodeId node, Fields frame) {
+    if (!frame.has("generation")) {
+      throw Wire.unavailable(
+          "node %s runs a storage-management that keeps no labels on its copies; update it there"
+              .formatted(node));
+    }
+    return frame.number("generation");
   }
 
   /** Opens a stream and sends its request; the caller reads the answer. */

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -137,12 +136,7 @@ final class Primaries {
 
   private Clients open(VolumeRecord volume) throws IOException, InterruptedException {
     OpenCopy opened =
-        copies.open(
-            volume.name(),
-            volume.id(),
-            storage.self(),
-            volume.copies().epoch(),
-            OptionalLong.of(0));
+        copies.open(volume.name(), volume.id(), storage.self(), volume.copies().epoch(), 0);
     Primary primary =
         new Primary(storage.volumes(), volume, opened.link(), opened.disk(), opened.label());
     Keepers keepers = new Keepers(storage, primary, scrubTurn);

@@ -46,9 +46,6 @@ final class Primary {
   /** The current copies that are known to equal the local one, apart from writes under way. */
   private final Set<NodeId> compared = ConcurrentHashMap.newKeySet();
 
-  /** The nodes whose version keeps no labels. */
-  private final Set<NodeId> unlabelled = ConcurrentHashMap.newKeySet();
-
   private final Map<NodeId, MissedWrites> missed = new ConcurrentHashMap<>();
 
   private final Labels labels;
@@ -141,7 +138,7 @@ final class Primary {
   }
 
   private Reply writeLabel(Label label) throws IOException, InterruptedException {
-    return write(Labels.request(label), it -> current.contains(it) && !unlabelled.contains(it));
+    return write(Labels.request(label), current::contains);
   }
 
   /** Writes to the local copy and the chosen ones. A current one that misses it becomes stale. */
@@ -216,13 +213,13 @@ final class Primary {
   /** Records the generation that every current copy has, so that older files are recognised. */
   Copies withFloor(Copies copies) {
     long floor = Math.max(copies.history().floor(), labels.written());
-    return copies.with(copies.history().withFloor(unlabelled.isEmpty() ? floor : 0));
+    return copies.with(copies.history().withFloor(floor));
   }
 
   /** Whether a branch has begun since the floor was recorded. */
   boolean isDueForFloor(Copies known) {
     long start = known.history().last().start();
-    return unlabelled.isEmpty() && known.history().floor() <= start && labels.written() > start;
+    return known.history().floor() <= start && labels.written() > start;
   }
 
   /** Whether this is the primary's copy, or a current one that is connected and compared. */
@@ -268,16 +265,14 @@ final class Primary {
   /**
    * From its return on, the link gets every write.
    *
-   * @param theirs the label of that copy; empty if its node keeps none
+   * @param theirs the label of that copy
    * @return whether the copy should be equal already, so that a difference is damage
    * @throws IOException if the copy can't be used as it is listed
    */
-  boolean join(NodeId node, Link link, Optional<Label> theirs)
-      throws IOException, InterruptedException {
+  boolean join(NodeId node, Link link, Label theirs) throws IOException, InterruptedException {
     try (Registration _ = ranges.lockAll()) {
       compared.remove(node);
-      var _ = theirs.isEmpty() ? unlabelled.add(node) : unlabelled.remove(node);
-      boolean isEqual = theirs.isPresent() && admit(node, link, theirs.get());
+      boolean isEqual = admit(node, link, theirs);
       links.put(node, link);
       if (isEqual) {
         compared.add(node);
@@ -320,8 +315,7 @@ final class Primary {
     try (Registration _ = ranges.lockAll()) {
       // A flush is not held back by the range lock, and may write labels.
       synchronized (labels) {
-        Reply reply =
-            unlabelled.contains(node) ? Reply.of(0) : link.send(Labels.request(label())).join();
+        Reply reply = link.send(Labels.request(label())).join();
         if (reply.error() != 0) {
           link.close(reply.problem());
         }
@@ -335,11 +329,7 @@ final class Primary {
         markStale(node, link.whyClosed());
         throw new IOException(link.whyClosed());
       }
-      settle(
-          it ->
-              (unlabelled.isEmpty() ? it : it.with(it.history().unlabelled()))
-                  .withCurrent(node)
-                  .noting(note));
+      settle(it -> it.withCurrent(node).noting(note));
       compared.add(node);
     }
   }
@@ -357,7 +347,6 @@ final class Primary {
                   .noting(it.staying().contains(node) ? lossOf(node, why) : it.note()));
       labels.continueOn(branch);
       current.remove(node);
-      unlabelled.remove(node);
     }
   }
 

@@ -77,6 +77,7 @@ final class Upstream implements Session {
     if (primary.equals(storage.self())) {
       return primaries.of(volume.name()).admit(client, () -> {});
     }
+    // COMPAT(0.6): without the flag, a primary of 0.3.0 takes a lost stream for a client that left.
     Map<String, Object> request = Map.of("export", client.export(), "disconnects", true);
     try {
       ByteChannel stream =

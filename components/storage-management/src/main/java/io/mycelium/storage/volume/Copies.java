@@ -154,9 +154,7 @@ public record Copies(
     return nodes.stream().filter(each -> !each.equals(node)).toList();
   }
 
-  /**
-   * Version 0.1.0 drops the last five fields when it writes, and 0.2.0 the last; no data is lost.
-   */
+  /** The stored form. A record of an earlier version may lack the last five fields. */
   Map<String, Object> json() {
     return Map.of(
         "primary",

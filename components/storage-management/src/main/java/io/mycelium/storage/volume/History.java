@@ -49,12 +49,6 @@ public record History(long floor, List<Branch> branches) {
         floor, Stream.concat(kept, Stream.of(new Branch(branch, generation))).toList());
   }
 
-  /** Accepts a copy without a label, which a node of version 0.1.0 keeps. */
-  public History unlabelled() {
-    return new History(
-        0, knows(0) ? branches : Stream.concat(NONE.branches.stream(), branches.stream()).toList());
-  }
-
   public History withFloor(long generation) {
     return new History(generation, branches);
   }

@@ -81,7 +81,7 @@ class PrimaryTest {
 
   PrimaryTest() throws Exception {
     var _ = others.change("data", _ -> Optional.of(VOLUME));
-    assertThat(primary.join(THERE, remote.link, Optional.of(LABEL))).isTrue();
+    assertThat(primary.join(THERE, remote.link, LABEL)).isTrue();
   }
 
   @AfterEach
@@ -130,7 +130,7 @@ class PrimaryTest {
 
   @Test
   void join_ofANewerCopy_handsOver() {
-    Optional<Label> newer = Optional.of(LABEL.at(7, 9));
+    Label newer = LABEL.at(7, 9);
 
     assertThatThrownBy(() -> primary.join(THERE, remote.link, newer)).hasMessageContaining("newer");
     assertThat(stored().primary()).isEqualTo(THERE);
@@ -139,19 +139,10 @@ class PrimaryTest {
 
   @Test
   void join_ofAnOlderCopy_makesItStale() {
-    Optional<Label> older = Optional.of(LABEL.at(LABEL.branch(), 0));
+    Label older = LABEL.at(LABEL.branch(), 0);
 
     assertThatThrownBy(() -> primary.join(THERE, remote.link, older)).hasMessageContaining("older");
     assertThat(stored().current()).containsExactly(HERE);
-  }
-
-  @Test
-  void write_withACopyOfAnOlderVersion_sendsItNoLabel_andKeepsNoFloor() throws Exception {
-    assertThat(primary.join(THERE, remote.link, Optional.empty())).isFalse();
-
-    assertThat(write()).isZero();
-    assertThat(remote.content).startsWith(0, 0, 0, 7).endsWith(new byte[Label.BYTES]);
-    assertThat(primary.withFloor(stored()).history().floor()).isZero();
   }
 
   @Test
