@@ -25,6 +25,27 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <!-- The manual does not list these parts of the client, so they may change. -->
+            <excludes>
+              <exclude>io.mycelium.fleet.client.ConfigClient</exclude>
+              <exclude>io.mycelium.fleet.client.JobClient</exclude>
+              <exclude>io.mycelium.fleet.client.ScheduleClient</exclude>
+              <exclude>io.mycelium.fleet.client.ServiceClient</exclude>
+              <exclude>io.mycelium.fleet.client.FleetClient#config()</exclude>
+              <exclude>io.mycelium.fleet.client.FleetClient#jobs()</exclude>
+              <exclude>io.mycelium.fleet.client.FleetClient#schedules()</exclude>
+              <exclude>io.mycelium.fleet.client.FleetClient#services()</exclude>
+              <exclude>io.mycelium.fleet.routes.FleetFile*</exclude>
+              <exclude>io.mycelium.fleet.routes.JobResultsApi*</exclude>
+              <exclude>io.mycelium.fleet.routes.JobsApi*</exclude>
+              <exclude>io.mycelium.fleet.routes.SchedulesApi*</exclude>
+              <exclude>io.mycelium.fleet.routes.ServicesApi*</exclude>
+              <exclude>io.mycelium.fleet.routes.SettingsApi*</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
       </plugin>
     </plugins>
   </build>
