@@ -19,8 +19,8 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><version>0.1.0</version><scope>provided</scope></dependency>
-    <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>0.1.0</version><scope>test</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><version>0.1.4</version><scope>provided</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>0.1.4</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.14.5</version><scope>test</scope></dependency>
   </dependencies>
 
@@ -39,7 +39,7 @@
         <plugin>
           <groupId>io.mycelium</groupId>
           <artifactId>component-kit</artifactId>
-          <version>0.1.0</version>
+          <version>0.1.4</version>
           <executions><execution><goals><goal>bundle</goal></goals></execution></executions>
           <configuration><mainClass>acme.Main</mainClass></configuration>
         </plugin>

@@ -43,21 +43,11 @@ class VersionsTest {
           component-api/pom.xml,   </parent>\\s*<artifactId>component-api</artifactId>\\s*<version>
           component-kit/pom.xml,   </parent>\\s*<artifactId>component-kit</artifactId>\\s*<version>
           multi-jvm-tests/pom.xml, </parent>\\s*<artifactId>multi-jvm-tests</artifactId>\\s*<version>
-          component-kit/src/alias/0.1.0.pom,   <relocation>\\s*<version>
-          multi-jvm-tests/src/alias/0.1.0.pom, <relocation>\\s*<version>
+          multi-jvm-tests/src/test/projects/pom.xml, <artifactId>component-(?:api|kit)</artifactId>\\s*<version>
           components/template/pom.xml, <artifactId>component-(?:api|kit)</artifactId>\\s*<version>
           """)
   void apiVersion_isThatOf(String file, String before) throws IOException {
     assertNames(file, before, Component.API_VERSION.toString());
-  }
-
-  /** {@code LibrariesEndToEnd} builds this POM against the artifacts that this build installs. */
-  @Test
-  void authorsPom_keepsNamingTheFirstApi() throws IOException {
-    assertNames(
-        "multi-jvm-tests/src/test/projects/pom.xml",
-        "<artifactId>component-(?:api|kit)</artifactId>\\s*<version>",
-        "0.1.0");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.mycelium.testbed.authoring;
 
-import io.mycelium.api.Component;
 import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,11 +41,6 @@ record AuthorRepository(Path folder) {
       repository.add(
           module, version, "jar", home.resolve("target/%s-%s.jar".formatted(module, version)));
     }
-    for (String module : List.of("component-api", "component-kit")) {
-      repository.add(module, "0.1.0", "pom", project.resolve(module + "/src/alias/0.1.0.pom"));
-    }
-    String api = "component-api/target/component-api-%s.jar".formatted(Component.API_VERSION);
-    repository.add("component-api", "0.1.0", "jar", project.resolve(api));
     return repository;
   }
 

@@ -49,9 +49,7 @@ final class LibrariesEndToEnd {
                 "cp -R '%s' projects; mvn -B -ntp -f projects '-Dmaven.repo.local=%s' package"
                     .formatted(
                         home.resolve("multi-jvm-tests/src/test/projects"), repository.folder()));
-    assertThat(built.code())
-        .as("POMs that name the API and the kit 0.1.0 must keep building: %s", built.output())
-        .isZero();
+    assertThat(built.code()).as("the build: %s", built.output()).isZero();
     buildLog = built.output();
   }
 
