@@ -185,7 +185,7 @@
 
       <!-- Tests use only the prepared bundles of components. A dependency has those built first. -->
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>advanced-consensus</artifactId><version>0.3.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>advanced-consensus</artifactId><version>0.4.0</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
@@ -213,7 +213,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>storage-management</artifactId><version>0.3.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>storage-management</artifactId><version>0.4.0</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>

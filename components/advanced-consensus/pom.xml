@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>advanced-consensus</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <name>Mycelium :: advanced-consensus</name>
   <description>RaftCoordinator, BFTConsensusEngine and TrustCalculator.</description>
 

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>storage-management</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <name>Mycelium :: storage-management</name>
   <description>MyceliumCSIDriver, ReplicationManager and LonghornIntegration.</description>
 
