@@ -236,7 +236,10 @@ public final class TasksApi {
               max = TaskSubmission.MAX_OPTIONS,
               value = TaskBody.OPTION_NAMES + ". Each value is a string or a list of strings")
           Map<String, JsonNode> options,
-      @Field(max = FileNames.MAX_FILES, value = "Input files, which must have been uploaded")
+      @Field(
+              max = FileNames.MAX_FILES,
+              omitEmpty = true,
+              value = "Input files, which must have been uploaded")
           @Nullable List<NamedFile> files)
       implements ApiRecord {
     /** The place in a description where the schema lists the declared options. */

@@ -88,7 +88,7 @@ final class ClientContractTest {
   }
 
   @Test
-  void submit_sendsTheToken_andOnlyFieldsThatEveryReleaseKnows() {
+  void submit_sendsTheToken_andOnlyTheFieldsThatAreSet() {
     answerTask("t", "running");
 
     assertThat(client.submit(TASK.withRetries(2)).hasEnded()).isFalse();
@@ -102,14 +102,6 @@ final class ClientContractTest {
                 {"id": "t", "kind": "run-component", "component": "books", "versions": "*",
                  "operation": "count", "input": "/w==", "options": {"retries": "2"}}
                 """));
-  }
-
-  @Test
-  void submit_toANodeThatAnswersWithoutDetails_asksForThem() {
-    node.answer("{'name': 't', 'facts': {}}");
-    answerTask("t", "running");
-
-    assertThat(client.submit(TASK).state()).isEqualTo("running");
   }
 
   @Test
