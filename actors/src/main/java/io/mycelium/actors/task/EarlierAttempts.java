@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and its end is not stored: after a recovery, the task asks again.
  */
 final class EarlierAttempts {
-  /** The longest wait; an operation may ignore its cancellation, and an older node the request. */
+  /** The longest wait; an operation may ignore its cancellation. */
   static final Duration STOP_LIMIT = Duration.ofMinutes(2);
 
   private final Consumer<Lease> stop;

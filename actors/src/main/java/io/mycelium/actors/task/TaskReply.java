@@ -6,7 +6,6 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
-import io.mycelium.actors.wording.ReleasedWording;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -27,7 +26,7 @@ public sealed interface TaskReply extends WireMessage {
    * The request is refused and nothing has changed.
    *
    * @param ownRelease for {@code NO_RELEASE}: whether a component that the task names lacks it, and
-   *     not a provider; null for other reasons, and from a node before version 0.3.0
+   *     not a provider; null for other reasons
    */
   record Refused(TaskId task, Reason reason, String text, @Nullable Boolean ownRelease)
       implements TaskReply {
@@ -36,12 +35,9 @@ public sealed interface TaskReply extends WireMessage {
       this(task, reason, text, null);
     }
 
-    /** Whether the task's node knows no release of a component that this body names. */
-    public boolean lacksReleaseOf(NetworkTask body) {
-      return ownRelease != null
-          ? ownRelease
-          : body.loads().stream()
-              .anyMatch(need -> ReleasedWording.lacksRelease(text, need.component()));
+    /** Whether the task's node knows no release of a component that the task names. */
+    public boolean lacksOwnRelease() {
+      return Boolean.TRUE.equals(ownRelease);
     }
   }
 

@@ -1,15 +1,13 @@
 package io.mycelium.actors.wording;
 
-import io.mycelium.api.ComponentId;
 import io.mycelium.runtime.FailureCode;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads the texts that versions before 0.3.0 have stored or send without a code. While such a node
- * is in the fleet, newer ones store no codes either.
+ * Reads the texts of failures that versions up to 0.4.0 have stored without a code.
  *
- * <p>INVARIANT: nothing here is changed, removed or added; a new failure gets a code.
+ * <p>INVARIANT: no rule is changed, removed or added; a new failure gets a code.
  */
 public final class ReleasedWording {
   private static final String OVERDUE = "ran longer than its time limit of ";
@@ -52,10 +50,5 @@ public final class ReleasedWording {
         || reason.startsWith(OVERDUE)
         || reason.startsWith("did not confirm within ")
         || reason.startsWith("lost while stopping: ");
-  }
-
-  /** Whether the refusal of a task says that this component has no release. */
-  public static boolean lacksRelease(String refusal, ComponentId component) {
-    return refusal.startsWith("component %s has no release in ".formatted(component));
   }
 }

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.body.BodyDigest;
-import io.mycelium.actors.task.body.NetworkTask;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -86,15 +85,12 @@ class FailureCodesTest {
   }
 
   @Test
-  void refusal_forARelease_isToldByItsField_orByTheTextOfAnOlderNode() {
+  void refusal_forARelease_isToldByItsField_andNotByItsText() {
     String text = "component %s has no release in * as of index 1".formatted(SEARCH);
     TaskReply.Reason reason = TaskReply.Reason.NO_RELEASE;
-    NetworkTask body = Tasks.search();
 
-    assertThat(new TaskReply.Refused(TASK, reason, "other", true).lacksReleaseOf(body)).isTrue();
-    assertThat(new TaskReply.Refused(TASK, reason, text, false).lacksReleaseOf(body)).isFalse();
-    assertThat(new TaskReply.Refused(TASK, reason, text).lacksReleaseOf(body)).isTrue();
-    assertThat(new TaskReply.Refused(TASK, reason, "other").lacksReleaseOf(body)).isFalse();
+    assertThat(new TaskReply.Refused(TASK, reason, "other", true).lacksOwnRelease()).isTrue();
+    assertThat(new TaskReply.Refused(TASK, reason, text, false).lacksOwnRelease()).isFalse();
   }
 
   /** The event as 0.4.0 and older versions may have stored it. */

@@ -181,7 +181,7 @@ public record LaunchRules(Predicate<NetworkTask> isReleased) {
   /** Waits if the task's node lacks a release that this node knows, and not a provider. */
   private Launch withoutRelease(TaskReply.Refused refusal, NetworkTask body) {
     try {
-      return isReleased.test(body) && refusal.lacksReleaseOf(body)
+      return isReleased.test(body) && refusal.lacksOwnRelease()
           ? Launch.delayed(refusal.text())
           : Launch.failed(refusal.text());
     } catch (ApiException e) {

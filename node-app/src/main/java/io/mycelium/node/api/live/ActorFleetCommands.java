@@ -280,7 +280,7 @@ final class ActorFleetCommands implements FleetCommands {
     return reply instanceof TaskReply.Refused refused
         && isUnreleased(reply)
         && isReleasedHere(body)
-        && refused.lacksReleaseOf(body);
+        && refused.lacksOwnRelease();
   }
 
   private static Outcome behind(TaskId task) {

@@ -170,7 +170,7 @@ public final class SharedTasks {
     NetworkTask.Need need = body.loads().getFirst();
     boolean isBehind =
         refused.reason() == TaskReply.Reason.NO_RELEASE
-            && refused.lacksReleaseOf(body)
+            && refused.lacksOwnRelease()
             && recipes.context().registry().resolve(need.component(), need.range()).isPresent();
     if (!isBehind && refused.reason() != TaskReply.Reason.QUEUE_FULL) {
       throw new ApiException(ApiError.CONFLICT, refused.text());
