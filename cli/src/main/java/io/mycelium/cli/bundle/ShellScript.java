@@ -21,6 +21,7 @@ final class ShellScript {
       Pattern.compile("\\|[|&]|&&|&>>?|;[;&]|<<[-<]?|>[|&>]|<[&>]|[\n;&|()<>]");
   private static final Pattern NO_PROGRAM = Pattern.compile("(?s)\\w+=.*|exec|fi|done|\\}");
   private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"[^\"]*+\"");
+  private static final Pattern ESCAPED_STRING = Pattern.compile("(?s)\\$'(?:[^'\\\\]|\\\\.)*+'?");
   private static final Set<String> LIST_ENDS = Set.of(END, ")", ";;", ";&");
   private static final Set<String> SEPARATORS = Set.of("\n", ";", "&", "&&", "||", "|", "(");
   private static final Set<String> BEFORE_TESTED =
@@ -101,6 +102,7 @@ final class ShellScript {
     boolean isFirst = true;
     List<String> words = new ArrayList<>();
     String before = "";
+    String previous = "";
     int earlierAlternatives = alternatives;
     String token = next();
     while (!LIST_ENDS.contains(token) && !(isFirst && token.equals("esac"))) {
@@ -118,7 +120,7 @@ final class ShellScript {
         before = token;
         words = new ArrayList<>();
       } else if (token.equals("(")) {
-        parenthesized(words.isEmpty() || words.getFirst().equals("[[") ? "" : words.getLast());
+        parenthesized(previous);
       } else if (isFirst && token.equals("case")) {
         branches();
       } else if (SEPARATORS.contains(token) || (isFirst && BEFORE_COMMAND.contains(token))) {
@@ -131,7 +133,11 @@ final class ShellScript {
               .add(new Command(line, words, substitutions == 0 && !BEFORE_TESTED.contains(before)));
         }
         words.add(unquoted(token));
+        if (isFirst && token.equals("[[")) {
+          condition();
+        }
       }
+      previous = token;
       isFirst = SEPARATORS.contains(token) || (isFirst && BEFORE_COMMAND.contains(token));
       token = next();
     }
@@ -139,25 +145,52 @@ final class ShellScript {
     return token;
   }
 
-  /** Reads the rest of a subshell, an arithmetic command, or a process substitution. */
-  private void parenthesized(String before) {
-    Background start = new Background(line, before);
-    boolean isArithmetic = text.startsWith("(", at);
+  /** Reads the rest of a process substitution, an array, an arithmetic command, or a subshell. */
+  private void parenthesized(String previous) {
+    if (previous.matches("[<>]")) {
+      processSubstitution(previous);
+    } else if (previous.endsWith("=")) {
+      String token = next();
+      while (!LIST_ENDS.contains(token)) {
+        token = next();
+      }
+    } else if (isArithmetic()) {
+      parentheses();
+      advance(1);
+    } else {
+      var _ = commands();
+    }
+  }
+
+  private void processSubstitution(String operator) {
+    Background start = new Background(line, operator);
     int earlierAlternatives = alternatives;
     int earlierCommands = found.commands().size();
-    int earlierUnwatched = found.unwatched().size();
     var _ = commands();
-    if (before.matches("[<>]")) {
-      boolean onlyPrints =
-          found.commands().subList(earlierCommands, found.commands().size()).stream()
-              .allMatch(command -> command.words().getFirst().matches("echo|printf"));
-      if (alternatives == earlierAlternatives && !onlyPrints) {
-        found.unwatched().add(start);
-      }
-    } else if (isArithmetic) {
-      while (found.unwatched().size() > earlierUnwatched) {
-        found.unwatched().removeLast();
-      }
+    boolean onlyPrints =
+        found.commands().subList(earlierCommands, found.commands().size()).stream()
+            .allMatch(command -> command.words().getFirst().matches("echo|printf"));
+    if (alternatives == earlierAlternatives && !onlyPrints) {
+      found.unwatched().add(start);
+    }
+  }
+
+  /** Whether a second parenthesis opens here, and closes together with the first. */
+  private boolean isArithmetic() {
+    if (!text.startsWith("(", at)) {
+      return false;
+    }
+    int end = at + 1;
+    for (int open = 1; open > 0 && end < text.length(); end++) {
+      open += text.charAt(end) == '(' ? 1 : text.charAt(end) == ')' ? -1 : 0;
+    }
+    return text.startsWith(")", end);
+  }
+
+  /** Reads the rest of {@code [[ ... ]]}, in which a bar is part of a pattern. */
+  private void condition() {
+    for (String word = word(); !word.equals("]]") && at < text.length(); word = word()) {
+      advance(1);
     }
   }
 
@@ -229,6 +262,7 @@ final class ShellScript {
   /** Moves to the first of these characters that is outside of quotes and expansions. */
   private void until(String ends, boolean isQuoted) {
     descend();
+    int start = at;
     while (at < text.length() && ends.indexOf(text.charAt(at)) < 0) {
       if ((text.startsWith("$!", at) || text.startsWith("${!}", at))
           && !found.unwatched().isEmpty()) {
@@ -248,6 +282,13 @@ final class ShellScript {
         backquotes();
       } else if (text.startsWith("\"", at) && !ends.isEmpty()) {
         enclosed("\"", true);
+      } else if (text.startsWith("$'", at) && !isQuoted) {
+        var _ = take(ESCAPED_STRING);
+      } else if (text.startsWith("(", at + 1)
+          && ends.equals(WORD_ENDS)
+          && isGlob(text.charAt(at), at > start)) {
+        advance(1);
+        parentheses();
       } else if (text.startsWith("'", at) && !isQuoted) {
         advance(1);
         var _ = through('\'');
@@ -258,13 +299,18 @@ final class ShellScript {
     depth--;
   }
 
+  /** Whether a character before a parenthesis begins a pattern such as {@code @(a|b)}. */
+  private static boolean isGlob(char sign, boolean isInsideWord) {
+    return "?*+@".indexOf(sign) >= 0 || (sign == '!' && isInsideWord);
+  }
+
   private void enclosed(String end, boolean isQuoted) {
     advance(1);
     until(end, isQuoted);
     advance(1);
   }
 
-  /** Reads an arithmetic expression, in which a bar is an operator. */
+  /** Reads an arithmetic expression or a list of patterns, in which a bar is no pipe. */
   private void parentheses() {
     int open = 0;
     do {

@@ -197,6 +197,7 @@ final class ShellErrorsTest {
         "sh -c 'until true; do sleep 1; done'",
         "sh -c 'echo \"$(dirname \"$0\")\"'",
         "steps=(lib lib)",
+        "steps=(./lib\n  ./lib); steps+=(./lib)",
         "[ -z \"$TOOL\" ] || \"$TOOL/a\"",
         "bash strict"
       })
