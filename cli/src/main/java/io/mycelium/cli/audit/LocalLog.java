@@ -34,6 +34,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Opens a fleet's event log in this process, with the checkpoints of this machine's nodes. A log
@@ -56,6 +57,12 @@ public final class LocalLog {
 
   /** Opens the log of the fleet in a directory for some work. */
   public static <T> T with(Path data, Work<T> work) throws IOException {
+    return with(data, FleetStore::open, work);
+  }
+
+  /** The same with another way to open the store. */
+  public static <T> T with(Path data, Function<Path, FleetStore> open, Work<T> work)
+      throws IOException {
     FleetDirectory fleet = DirectoryAccess.open(data);
     List<String> nodes = fleet.nodeIds().keySet().stream().sorted().toList();
     if (nodes.isEmpty()) {
@@ -79,7 +86,7 @@ public final class LocalLog {
                     .toList(),
                 nodes.stream().map(fleet::node).toList(),
                 List.of());
-    try (FleetStore store = FleetStore.open(data)) {
+    try (FleetStore store = open.apply(data)) {
       JournalProof log =
           new JournalProof(
               store.reader(),

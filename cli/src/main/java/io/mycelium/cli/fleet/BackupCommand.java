@@ -25,6 +25,7 @@ import io.mycelium.machine.backup.SealedGaps;
 import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.warden.WardenClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,6 +139,7 @@ public final class BackupCommand extends FleetCommand {
     try {
       return LocalLog.with(
           directory.root(),
+          FleetStore::openAsOwnerOrRoot,
           (log, _) -> {
             try (ArchivedJournal all = new ArchivedJournal(log.store(), log.archives())) {
               all.missing()

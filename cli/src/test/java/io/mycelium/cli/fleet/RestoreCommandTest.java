@@ -24,6 +24,7 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.machine.backup.FleetBackup;
 import io.mycelium.machine.backup.NewestBackup;
+import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.FleetStore;
@@ -44,6 +45,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +110,35 @@ final class RestoreCommandTest {
 
     Files.write(Files.createDirectories(fleet.archives()).resolve(seal.name()), none);
     assertThat(restored(fleet, temp.resolve("with"))).doesNotContain("sealed");
+  }
+
+  /** Run as root, the fleet is another user's. */
+  @Test
+  void backup_ofAStoppedFleet_findsItsGaps_andLeavesItToItsOwner(@TempDir Path temp)
+      throws IOException {
+    FleetDirectory fleet = found(temp);
+    byte[] none = new byte[0];
+    Seal seal = new Seal(Digest.of(none), 0, 0, 1, 1, none, Instant.EPOCH, none, none);
+    try (FleetStore store = FleetStore.open(fleet.root())) {
+      SealLog log = new SealLog(store.reader());
+      var _ = log.append(log.current(), seal, store.events(), Instant.EPOCH);
+    }
+    if (DirectoryOwner.currentUser().equals(DirectoryOwner.ROOT)) {
+      for (Path file : filesOf(fleet)) {
+        Files.setAttribute(file, "unix:uid", 65_534);
+      }
+    }
+
+    assertThat(run(1, "backup", temp + "/lacking.backup", "--data", fleet.root().toString()))
+        .contains("1 sealed files");
+    assertThat(filesOf(fleet))
+        .allMatch(file -> DirectoryOwner.ownerOf(file).equals(DirectoryOwner.of(fleet.root())));
+  }
+
+  private static List<Path> filesOf(FleetDirectory fleet) throws IOException {
+    try (Stream<Path> all = Files.walk(fleet.root())) {
+      return all.toList();
+    }
   }
 
   @Test

@@ -78,8 +78,7 @@ public final class FleetBackup {
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
     try (FleetLock lock = FleetLock.takeAsOwnerOrRoot(root)) {
       assert lock != null;
-      DirectoryOwner.refuseForeignLinks(fleet.root(), List.of(fleet.journal()));
-      DirectoryOwner.refuseForeignLinks(fleet.root(), ComponentArchives.list(fleet.journal()));
+      DirectoryOwner.refuseForeignLinksIn(fleet.root(), fleet.journal());
       try {
         return write(
             fleet,

@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps other users from writing into a fleet directory, whose owner could not read their files.
@@ -84,6 +85,18 @@ public final class DirectoryOwner {
                       + " not follow it; run the command with 'sudo -u %2$s'")
                   .formatted(at, owner));
         }
+      }
+    }
+  }
+
+  /** The same for a folder and its entries. */
+  public static void refuseForeignLinksIn(Path root, Path folder) {
+    refuseForeignLinks(root, List.of(folder));
+    if (Files.isDirectory(folder)) {
+      try (Stream<Path> entries = Files.list(folder)) {
+        refuseForeignLinks(root, entries.toList());
+      } catch (IOException e) {
+        throw new WardenException("%s can't be read: %s".formatted(folder, e), e);
       }
     }
   }

@@ -14,6 +14,7 @@ import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * A command's connection to the store of a fleet, running or stopped. The embedded journal of a
@@ -34,6 +35,15 @@ public final class FleetStore implements JournalStore {
 
   /** Opens the store of the fleet in a directory; throws {@link WardenException} if it can't. */
   public static FleetStore open(Path root) {
+    return open(root, DirectoryOwner::require);
+  }
+
+  /** The same for work that root may do too; the owner gets the journal's files back afterwards. */
+  public static FleetStore openAsOwnerOrRoot(Path root) {
+    return open(root, DirectoryOwner::requireOrRoot);
+  }
+
+  private static FleetStore open(Path root, Consumer<Path> requireRight) {
     FleetDirectory fleet =
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
@@ -49,12 +59,30 @@ public final class FleetStore implements JournalStore {
       if (remote || (LockFile.isHeld(fleet.journal().resolve(SERVER_LOCK)) && answers(store))) {
         return new FleetStore(store, () -> {});
       }
-      DirectoryOwner.require(root);
-      return new FleetStore(store, JournalServer.start(fleet.journal(), 0)::close);
+      requireRight.accept(root);
+      return new FleetStore(store, serve(fleet));
     } catch (RuntimeException e) {
       store.close();
       throw new WardenException("the journal can't be opened: " + e.getMessage(), e);
     }
+  }
+
+  /** Serves the embedded journal; returns the action that ends that. */
+  private static Runnable serve(FleetDirectory fleet) {
+    DirectoryOwner.refuseForeignLinksIn(fleet.root(), fleet.journal());
+    JournalServer server;
+    try {
+      server = JournalServer.start(fleet.journal(), 0);
+    } finally {
+      DirectoryOwner.handOver(fleet.root(), fleet.journal());
+    }
+    return () -> {
+      try {
+        server.close();
+      } finally {
+        DirectoryOwner.handOver(fleet.root(), fleet.journal());
+      }
+    };
   }
 
   /** The file from which nodes learn where the store is. */
