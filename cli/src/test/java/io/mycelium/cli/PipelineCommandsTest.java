@@ -157,6 +157,28 @@ final class PipelineCommandsTest {
   }
 
   @Test
+  void id_ofARunWhoseStepsLimitTheirVersions_isRefusedOnlyForANewerReleaseWithinThem() {
+    addRun("r");
+    answers.put("/v1/releases", items(resource("genome@0.1.1", Map.of("state", "published"))));
+
+    answers.put("/v1/tasks/r/steps", items(stepOf("a", "0.1.0")));
+    ScriptedNode.Ran pinned = run("pipelines run TEMP/p.yaml --id r");
+    assertThat(pinned.code()).as(pinned.said()).isZero();
+    assertThat(pinned.said()).contains("had already ended").doesNotContain("newer");
+
+    answers.put("/v1/tasks/r/steps", items(stepOf("a", "0.1.0"), stepOf("b", "[0.1.0,0.2.0)")));
+    assertThat(run("pipelines run TEMP/p.yaml --id r").said())
+        .contains("0.1.1 is newer; for a new run");
+  }
+
+  private static Object stepOf(String name, String versions) {
+    return resource(
+        name,
+        Map.of(
+            "step", name, "state", "succeeded", "release", "genome@0.1.0", "versions", versions));
+  }
+
+  @Test
   void publish_thatIsRefused_startsNothing() throws IOException {
     assertThat(run("pipelines run TEMP/p.yaml --publish TEMP --dry-run").said())
         .contains("a dry run changes nothing");

@@ -14,6 +14,7 @@ public final class RunSteps {
   private final Map<String, StepsRecorded.Step> steps = new LinkedHashMap<>();
   private final Map<String, Map<String, StepsRecorded.Item>> items = new HashMap<>();
   private final Map<ItemName, String> reused = new HashMap<>();
+  private final Map<String, String> ranges = new HashMap<>();
   private long attempt;
   private String request = "";
 
@@ -24,11 +25,15 @@ public final class RunSteps {
     if (event.attempt() > attempt) {
       if (!event.request().equals(request)) {
         reused.clear();
+        ranges.clear();
       }
       attempt = event.attempt();
       request = event.request();
       steps.clear();
       items.clear();
+    }
+    if (event.request().equals(request)) {
+      event.ranges().forEach(ranges::putIfAbsent);
     }
     if (event.attempt() == attempt) {
       for (StepsRecorded.Step step : event.steps()) {
@@ -61,6 +66,11 @@ public final class RunSteps {
   /** The steps, each after those that it needs. */
   public List<StepsRecorded.Step> steps() {
     return List.copyOf(steps.values());
+  }
+
+  /** The range of versions that a step has asked for; any if the run has not recorded that. */
+  public String versions(String step) {
+    return ranges.getOrDefault(step, "*");
   }
 
   /** The task whose result any attempt of this request has reused for an item. */

@@ -16,26 +16,33 @@ import java.util.TreeMap;
  * @param attempt the run's attempt; each one records all steps anew
  * @param request identifies the submission or retry of the run
  * @param recipes those that steps keep until the request ends; the first for a step counts
+ * @param ranges the versions from which those recipes were chosen, by the step's name
  */
 @EventType(name = "run.steps-recorded", version = 2, baseVersion = 1)
 public record StepsRecorded(
-    long attempt, String request, List<Step> steps, @Added Map<String, Recipe> recipes)
+    long attempt,
+    String request,
+    List<Step> steps,
+    @Added Map<String, Recipe> recipes,
+    @Added Map<String, String> ranges)
     implements Extensible {
   /** Copies the collections. */
   public StepsRecorded {
     steps = List.copyOf(steps);
     recipes =
         Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(recipes, Map.of())));
+    ranges =
+        Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(ranges, Map.of())));
   }
 
   /** The progress of steps. */
   public StepsRecorded(long attempt, String request, List<Step> steps) {
-    this(attempt, request, steps, Map.of());
+    this(attempt, request, steps, Map.of(), Map.of());
   }
 
   @Override
   public boolean usesAddedFields() {
-    return !recipes.isEmpty();
+    return !recipes.isEmpty() || !ranges.isEmpty();
   }
 
   /** See {@link io.mycelium.api.Steps.Progress}. */

@@ -103,7 +103,9 @@ final class StepLogActorTest {
             false,
             new Baseline(version, false, List.of(library), Map.of("books:a on all", "1")));
     Golden.verify(
-        StepLogActor.EVENTS, new StepsRecorded(1, "request", List.of(), Map.of("count", recipe)));
+        StepLogActor.EVENTS,
+        new StepsRecorded(
+            1, "request", List.of(), Map.of("count", recipe), Map.of("count", "1.0.0")));
     Golden.verify(StepLogActor.STATES, new StepLogActor.Count(3));
     RoundTrips.verify(
         ACTORS.system(),

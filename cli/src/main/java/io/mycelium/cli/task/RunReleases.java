@@ -4,7 +4,6 @@ import io.mycelium.api.TaskId;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.StepsApi.StepFacts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,8 @@ import java.util.Optional;
 
 /** Compares the releases of a run's steps with those that its user expects, as NAME@VERSION. */
 public record RunReleases(FleetClient client) {
+  private record Choice(String release, String range) {}
+
   /** Refuses a release that a new step would not get. */
   public void requireChosen(String release) {
     Optional<String> why = ResultVersions.whyNotChosen(release, client);
@@ -43,21 +44,38 @@ public record RunReleases(FleetClient client) {
     }
     Optional<String> why =
         EarlierWork.whyGone(task)
-            .or(() -> EarlierWork.whyOutdated(client, task, releasesOf(run), "*"));
+            .or(
+                () ->
+                    choicesOf(run).stream()
+                        .flatMap(
+                            is ->
+                                EarlierWork.whyOutdated(
+                                    client, task, List.of(is.release()), is.range())
+                                    .stream())
+                        .findFirst());
     if (why.isPresent()) {
       throw new RefusedException(
           "task %s already exists, and %s; for a new run, give another --id"
               .formatted(run, why.get()));
     }
     List<String> notices = new ArrayList<>(List.of(EarlierWork.notice(task)));
-    releasesOf(run).stream()
-        .map(release -> ResultVersions.of(List.of(release), client, "*"))
+    choicesOf(run).stream()
+        .map(is -> ResultVersions.of(List.of(is.release()), client, is.range()))
         .filter(ResultVersions::isOutdated)
+        .distinct()
         .forEach(made -> made.sentence().ifPresent(notices::add));
     return notices;
   }
 
   private List<String> releasesOf(TaskId run) {
-    return StepReport.steps(client, run).stream().map(StepFacts::release).distinct().toList();
+    return choicesOf(run).stream().map(Choice::release).distinct().toList();
+  }
+
+  private List<Choice> choicesOf(TaskId run) {
+    // COMPAT(0.6): a node of 0.4.0 names no range.
+    return StepReport.steps(client, run).stream()
+        .map(step -> new Choice(step.release(), step.versions().isEmpty() ? "*" : step.versions()))
+        .distinct()
+        .toList();
   }
 }

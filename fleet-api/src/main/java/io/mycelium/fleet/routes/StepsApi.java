@@ -35,6 +35,7 @@ public final class StepsApi {
       String step,
       @Field("The steps whose outputs it reads") List<String> needs,
       @Field("As NAME@VERSION") String release,
+      @Field("The range from which the release was chosen") String versions,
       String operation,
       @Field(oneOf = "waiting running succeeded failed stopped") String state,
       @Field("As far as they are known") int items,

@@ -161,7 +161,7 @@ public final class StepAdmission {
     Recipe recipe =
         kept.of(
             new RunRecipes.Attempt(run.id(), run.trace(), run.task().state().attempt()),
-            "%s %s/%s".formatted(step.name(), component, step.operation()),
+            step,
             submits,
             () -> recipes.of(component, VersionRange.parse(step.versions()), step.operation()));
     recipes.baselines().requireAllowed(recipe);

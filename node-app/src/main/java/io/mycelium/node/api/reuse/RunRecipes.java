@@ -5,6 +5,7 @@ import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepLogCommand;
 import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.api.Steps;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.persistence.JournalReader;
@@ -49,7 +50,7 @@ public final class RunRecipes {
    * @param submits whether the caller is about to submit the step's tasks
    * @param current asked unless the step has a recipe; one without a baseline is not kept
    */
-  public Recipe of(Attempt attempt, String step, boolean submits, Supplier<Recipe> current) {
+  public Recipe of(Attempt attempt, Steps.Step step, boolean submits, Supplier<Recipe> current) {
     return chosen(attempt).of(step, submits, current);
   }
 
@@ -65,13 +66,15 @@ public final class RunRecipes {
   private final class Chosen {
     private final Attempt attempt;
     private final Map<String, Recipe> unrecorded = new HashMap<>();
+    private final Map<String, String> ranges = new HashMap<>();
     private @Nullable Map<String, Recipe> recorded;
 
     Chosen(Attempt attempt) {
       this.attempt = attempt;
     }
 
-    synchronized Recipe of(String step, boolean submits, Supplier<Recipe> current) {
+    synchronized Recipe of(Steps.Step asked, boolean submits, Supplier<Recipe> current) {
+      String step = "%s %s/%s".formatted(asked.name(), asked.component(), asked.operation());
       recorded = recorded == null ? read() : recorded;
       if (!recorded.containsKey(step) && !unrecorded.containsKey(step)) {
         Recipe recipe = current.get();
@@ -79,6 +82,7 @@ public final class RunRecipes {
           return recipe;
         }
         unrecorded.put(step, recipe);
+        ranges.putIfAbsent(asked.name(), asked.versions());
       }
       if (submits && !unrecorded.isEmpty()) {
         parts().forEach(this::append);
@@ -101,13 +105,16 @@ public final class RunRecipes {
     }
 
     private void append(Map<String, Recipe> recipes) {
-      var event = new StepsRecorded(attempt.number(), attempt.request(), List.of(), recipes);
+      var event =
+          new StepsRecorded(attempt.number(), attempt.request(), List.of(), recipes, ranges);
+
       Cause cause = new Cause("core:task", "record-steps", attempt.run(), attempt.request());
       var _ =
           asking.<StepLogCommand, StepLogActor.Stored>untilAnswered(
               StepLogActor.KEY,
               attempt.run().value(),
               replyTo -> new StepLogCommand.Append(event, cause, replyTo));
+      ranges.clear();
     }
 
     private Map<String, Recipe> read() {

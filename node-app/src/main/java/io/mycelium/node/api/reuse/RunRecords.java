@@ -43,7 +43,8 @@ public final class RunRecords {
   /**
    * A step as the run has recorded it, with the number of items in each state and the open tasks.
    */
-  private record Tally(StepsRecorded.Step step, Map<String, Integer> counts, List<String> open) {}
+  private record Tally(
+      StepsRecorded.Step step, String versions, Map<String, Integer> counts, List<String> open) {}
 
   private static final class Reading {
     private final RunSteps steps = new RunSteps();
@@ -127,6 +128,7 @@ public final class RunRecords {
     steps.items(step.name()).forEach(item -> counts.merge(item.state(), 1, Integer::sum));
     return new Tally(
         step,
+        steps.versions(step.name()),
         counts,
         steps.items(step.name()).stream()
             .filter(item -> item.state().equals("running"))
@@ -144,6 +146,7 @@ public final class RunRecords {
         step.name(),
         step.needs(),
         step.release(),
+        tally.versions(),
         step.operation(),
         !isOpen && state.matches("waiting|running") ? "stopped" : state,
         step.items(),

@@ -6,8 +6,10 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.step.RunSteps;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepLogCommand;
+import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
@@ -15,6 +17,7 @@ import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.Steps;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,7 +66,7 @@ final class RunsTest {
       boolean submits = random.nextBoolean();
       int events = journal.size();
 
-      Recipe recipe = nodes.get(node).of(attempt, step, submits, () -> current);
+      Recipe recipe = nodes.get(node).of(attempt, step(step, "*"), submits, () -> current);
 
       assertThat(recipe.version()).isGreaterThanOrEqualTo(recipe(change / 40 * 40).version());
       if (submits) {
@@ -77,11 +81,34 @@ final class RunsTest {
   void laterStep_keepsTheRecipeFromTheStart_afterARestart() {
     RunRecipes before = started();
     var first = new RunRecipes.Attempt(new TaskId("run"), "request", 1);
-    var _ = before.of(first, "later", false, () -> recipe(1));
-    var _ = before.of(first, "early", true, () -> recipe(1));
+    var _ = before.of(first, step("later", "*"), false, () -> recipe(1));
+    var _ = before.of(first, step("early", "*"), true, () -> recipe(1));
 
     var second = new RunRecipes.Attempt(first.run(), first.request(), 2);
-    assertThat(started().of(second, "later", false, () -> recipe(2))).isEqualTo(recipe(1));
+    assertThat(started().of(second, step("later", "*"), false, () -> recipe(2)))
+        .isEqualTo(recipe(1));
+  }
+
+  @Test
+  void record_hasTheRangeThatAStepHasAskedFor_throughLaterAttempts_untilARetry() {
+    RunRecipes recipes = started();
+    var first = new RunRecipes.Attempt(new TaskId("run"), "request", 1);
+    var _ = recipes.of(first, step("a", "[1.0.0,2.0.0)"), false, () -> recipe(1));
+    var _ = recipes.of(first, step("a", "1.0.1"), true, () -> recipe(1));
+    RunSteps steps = new RunSteps();
+    journal.forEach(
+        StepLogActor.entityOf(first.run()),
+        1,
+        row -> steps.add(StepLogActor.EVENTS.decode(row.envelope().payload())));
+
+    steps.add(new StepsRecorded(2, "request", List.of()));
+    assertThat(steps.versions("a")).isEqualTo("[1.0.0,2.0.0)");
+    steps.add(new StepsRecorded(3, "retry", List.of()));
+    assertThat(steps.versions("a")).isEqualTo("*");
+  }
+
+  private static Steps.Step step(String name, String versions) {
+    return new Steps.Step(name, "count", versions, "main", List.of(), Map.of(), Optional.empty());
   }
 
   @Test
