@@ -18,6 +18,7 @@ import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.lifecycle.Lease;
+import io.mycelium.runtime.LoadException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -271,6 +272,12 @@ final class TaskDecisions {
    * or settings, so a node that has not been tried comes next; without one the task fails.
    */
   static List<TaskEvent> loadFailed(TaskState.Attempting current, String reason, FleetView view) {
+    if (reason.contains(LoadException.Reason.SANDBOX_MISSING + ": ")) {
+      // The task waits for a sandbox. It stays until placement knows that this node has none.
+      return view.capabilities().noPrograms(current.node()).isEmpty()
+          ? List.of()
+          : andPlaced(current, interrupted(current, current.attempt(), reason), view);
+    }
     Optional<List<TaskEvent>> moved = movedForModule(current, reason, view);
     if (moved.isPresent()) {
       return moved.get();

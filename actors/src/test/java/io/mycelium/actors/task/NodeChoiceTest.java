@@ -28,6 +28,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.exec.Sandbox;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +194,30 @@ final class NodeChoiceTest {
         .isInstanceOf(Placement.Nowhere.class)
         .asString()
         .contains("has 8192 MiB", "needed are 9216", "total-memory");
+  }
+
+  @Test
+  void program_placedBeforeItsNodeReportsThatItHasNoSandbox_waits_andLosesNoAttempt() {
+    FleetView.ReleaseFacts program =
+        new FleetView.ReleaseFacts(
+            SEARCH, Tasks.ONE, Tasks.rootOf(SEARCH), 1, 0, false, List.of(), false, Map.of(), true);
+    FleetView view = Tasks.fleetWith(List.of(Tasks.facts(node(1))), Map.of(), program);
+    TaskState absent = new TaskState.Absent();
+    var submission =
+        (TaskDecisions.Submission.New)
+            TaskDecisions.submit(absent, Tasks.TASK, Tasks.search(), Tasks.CAUSE, view);
+    var placed = (TaskState.Placed) TaskDecisions.fold(absent, submission.events());
+    String remedy = Sandbox.REQUIRED + "install bubblewrap";
+    String reason =
+        "search can't be loaded: "
+            + new LoadException(LoadException.Reason.SANDBOX_MISSING, remedy).coded();
+
+    assertThat(TaskDecisions.loadFailed(placed, reason, view)).isEmpty();
+
+    view.capabilities().put(node(1), List.of(new Capability("sandbox", remedy)));
+    assertThat(TaskDecisions.fold(placed, TaskDecisions.loadFailed(placed, reason, view)))
+        .isInstanceOfSatisfying(
+            TaskState.Waiting.class, waiting -> assertThat(waiting.losses().counted()).isZero());
   }
 
   @Test
