@@ -177,6 +177,7 @@ final class EntityTypes {
             process.view::current,
             _ -> true,
             (_, range) -> range,
+            _ -> false,
             clock,
             process::nanos,
             Duration.ofSeconds(1));

@@ -188,7 +188,8 @@ public final class ResidentActor
     ResidentRule rule = state.rule();
     Map<NodeId, Target> targets =
         rule == null ? Map.of() : ports.targets(rule, view, state.logIndex());
-    return new Situation(targets, tasks.observations(), logIndex, now());
+    return new Situation(targets, tasks.observations(), logIndex, now())
+        .stoppingLast(state, ports.busy());
   }
 
   private Duration now() {

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
  *
  * @param rulesKnown whether the update rules of a component were heard lately
  * @param ranges maps a requested range to the one that a task gets
+ * @param busy whether a node may have tasks besides those of residents; must not block
  * @param nanos a monotonic clock
  * @param tick how often a resident compares its tasks with its rule
  */
@@ -26,6 +27,7 @@ public record ResidentPorts(
     Supplier<FleetView> fleet,
     Predicate<ComponentId> rulesKnown,
     BiFunction<ComponentId, VersionRange, VersionRange> ranges,
+    Predicate<NodeId> busy,
     InstantSource clock,
     LongSupplier nanos,
     Duration tick) {

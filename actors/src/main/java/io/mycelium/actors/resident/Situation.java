@@ -8,6 +8,8 @@ import io.mycelium.api.Version;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The inputs of a resident's decisions, besides its state.
@@ -25,6 +27,27 @@ record Situation(
 
   Optional<Observation> of(Run run) {
     return Optional.ofNullable(observations.get(run.task()));
+  }
+
+  /**
+   * The situation in which a task goes on running on a drained node while that has other tasks,
+   * since they may use it.
+   */
+  Situation stoppingLast(ResidentState state, Predicate<NodeId> busy) {
+    Map<NodeId, Target> held = new TreeMap<>(targets);
+    state
+        .runs()
+        .forEach(
+            (node, run) -> {
+              // A task that has not answered yet may well be running.
+              if (Target.Skipped.DRAINED.equals(targets.get(node))
+                  && run.stage() == Stage.STARTED
+                  && of(run).map(Observation::isRunning).orElse(true)
+                  && busy.test(node)) {
+                held.put(node, new Target.Undecided("drained, and has other tasks"));
+              }
+            });
+    return new Situation(held, observations, logIndex, now);
   }
 
   boolean isRunning(Run run) {

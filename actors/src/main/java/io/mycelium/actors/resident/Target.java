@@ -23,7 +23,9 @@ public sealed interface Target {
   record Unselected() implements Target {}
 
   /** The node is selected, but must not run the resident. */
-  record Skipped(String reason) implements Target {}
+  record Skipped(String reason) implements Target {
+    static final Skipped DRAINED = new Skipped("drained");
+  }
 
   /** The node is selected, and nothing is started or stopped there until more is known. */
   record Undecided(String reason) implements Target {}
@@ -96,7 +98,7 @@ public sealed interface Target {
       return Optional.of(new Unselected());
     }
     if (node.drained() && stopsAtDrain) {
-      return Optional.of(new Skipped("drained"));
+      return Optional.of(Skipped.DRAINED);
     }
     if (!node.reachable()) {
       return Optional.of(new Undecided("unreachable"));

@@ -15,6 +15,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskCommand;
@@ -42,6 +43,8 @@ final class ResidentActorTest {
   private static final OfflineRun OFFLINE = new OfflineRun(FIRST, 1_001, ONE, 5, 7, "it failed");
   private static final ResidentRule RULE = rule("all", "serve");
 
+  private volatile FleetView.NodeFacts first = member(1);
+  private volatile boolean busy = true;
   private final RecordingEntities entities = new RecordingEntities();
   private final AtomicReference<Residents.Log> log =
       new AtomicReference<>(new Residents.Log(7, TWO));
@@ -52,9 +55,10 @@ final class ResidentActorTest {
               NAME,
               new ResidentPorts(
                   entities,
-                  () -> new FleetView(List.of(member(1)), Objects.requireNonNull(log.get())),
+                  () -> new FleetView(List.of(first), Objects.requireNonNull(log.get())),
                   _ -> true,
                   (_, range) -> range,
+                  _ -> busy,
                   InstantSource.system(),
                   () -> 0,
                   Duration.ofDays(1)),
@@ -107,6 +111,41 @@ final class ResidentActorTest {
         .singleElement()
         .returns(node(1), body -> body.work().requirements().node())
         .returns(VersionRange.exactly(TWO), body -> body.loads().getFirst().range());
+  }
+
+  @Test
+  void drain_stopsItsTaskAfterTheOthersOfTheNode_alsoAcrossARecovery() {
+    drainWhileItsTaskIs(TaskReply.Phase.RUNNING);
+    var _ = kit.restart();
+    var _ = after(new ResidentCommand.Tick());
+    assertThat(entities.receivers(TaskCommand.Cancel.class)).isEmpty();
+
+    busy = false;
+    var _ = after(new ResidentCommand.Tick());
+    assertThat(entities.receivers(TaskCommand.Cancel.class)).contains(FIRST.value());
+  }
+
+  @Test
+  void drain_ofABusyNode_keepsNoTaskThatDoesNotRun_andStartsNone() {
+    drainWhileItsTaskIs(TaskReply.Phase.FAILED);
+
+    ResidentState state = after(new ResidentCommand.Tick());
+
+    assertThat(state.runs()).isEmpty();
+    assertThat(state.started()).isEqualTo(1);
+  }
+
+  private void drainWhileItsTaskIs(TaskReply.Phase phase) {
+    var _ = add(RULE, false);
+    var _ = after(new ResidentCommand.Tick());
+    NetworkTask body = RULE.task(node(1), TWO);
+    var _ =
+        after(
+            new ResidentCommand.FromTask(
+                new TaskReply.Description(
+                    FIRST, body, phase, 1, node(1), "", 0, List.of(), List.of(), 0, null)));
+    first = member(1, NodeKind.RHIZOMORPH, "north", "drained");
+    var _ = after(new ResidentCommand.Tick());
   }
 
   @Test

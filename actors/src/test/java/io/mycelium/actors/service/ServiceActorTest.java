@@ -184,6 +184,7 @@ final class ServiceActorTest {
         () -> new FleetView(List.of(member(1)), new Residents.Log(7, ONE)),
         _ -> true,
         (_, range) -> range,
+        _ -> false,
         InstantSource.system(),
         () -> 0,
         Duration.ofDays(1));

@@ -173,6 +173,26 @@ final class ResidentsEndToEnd {
   }
 
   @Test
+  void drain_stopsResidentsAfterTheOtherTasksOfTheNode() {
+    done("resident add cache --component agent --operation serve --on node=node-3");
+    awaitRunning("cache", "1.0.0", 1);
+    done("task submit --component agent --operation serve --on node-3 --id client");
+    await("tasks/client", "the start", now -> now.path("state").asText().equals("running"));
+
+    done("node drain node-3");
+    assertThat(refused("node drain node-3 --wait --timeout 8"))
+        .contains("still has 1 tasks", "(client)");
+    assertThat(facts("tasks/resident.cache.1").path("state").asText()).isEqualTo("running");
+
+    done("task cancel client");
+    done("node drain node-3 --move");
+    assertThat(facts("tasks/resident.cache.1").path("state").asText()).isEqualTo("cancelled");
+    done("node resume node-3");
+    awaitRunning("cache", "1.0.0", 1);
+    remove("cache");
+  }
+
+  @Test
   void failingResident_saysWhyAndCanBeReplaced() {
     done("resident add flaky --component agent --operation fail --on node=node-1");
     await("residents/flaky", "a restart", now -> now.at("/tasks/0/failures").asInt() >= 2);

@@ -28,6 +28,8 @@ import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.OpenEntities;
 import io.mycelium.node.api.job.FollowedJobs;
 import io.mycelium.node.api.reuse.CancelledRuns;
+import io.mycelium.node.api.task.BusyNodes;
+import io.mycelium.node.api.task.TaskBoard;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.file.ViewsWithFiles;
 import io.mycelium.node.gateway.GatewayWiring;
@@ -52,6 +54,7 @@ final class EntityWiring {
   private static final Duration ROLLOUTS_EVERY = Duration.ofSeconds(5);
 
   private final NodeContext context;
+  private final BusyNodes busy = new BusyNodes();
   private final JournalReader journal;
   private final TaskObserver tasks;
   private final CancelledRuns cancelledRuns;
@@ -101,6 +104,7 @@ final class EntityWiring {
             StoredTaskKeys.of(context),
             new FollowedJobs(context, files),
             adoption(reach),
+            busy::isBusy,
             context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             context.folders().settledClock(),
@@ -109,6 +113,15 @@ final class EntityWiring {
             context.workers(),
             gateway::present,
             gateway::standingChanged));
+  }
+
+  /** Lets residents learn when a drained node has no other tasks left. */
+  void followTasks(TaskBoard board) {
+    EntityClient asking = new EntityClient(context.entities(), context.journal());
+    context.repeatBlocking(
+        "listing the tasks of drained nodes",
+        Duration.ofSeconds(1),
+        () -> busy.refresh(board, asking::originOf));
   }
 
   private AdoptionPorts adoption(Supplier<SporeFleetViews.Reach> reach) {

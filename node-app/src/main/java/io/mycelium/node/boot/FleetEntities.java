@@ -66,6 +66,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -110,6 +111,7 @@ final class FleetEntities implements Regions {
    * @param taskKeys the keys of erasable tasks
    * @param jobs the ends of the jobs that tasks wait for
    * @param adoption decides how long tasks wait for paused attempts
+   * @param busy whether a node may have tasks besides those of residents
    * @param instances the current settings of instances
    * @param clock stamps events
    * @param settledClock the clock for irreversible decisions
@@ -133,6 +135,7 @@ final class FleetEntities implements Regions {
       TaskKeys taskKeys,
       AwaitedJobs jobs,
       AdoptionPorts adoption,
+      Predicate<NodeId> busy,
       Supplier<ComponentSettings> instances,
       InstantSource clock,
       InstantSource settledClock,
@@ -309,6 +312,7 @@ final class FleetEntities implements Regions {
         component -> ports.policies().rules(component).fresh(),
         (component, range) ->
             ComponentVersionRegistry.of(ports.registry().log()).rangeForTask(component, range),
+        ports.busy(),
         ports.clock(),
         ports.nanos(),
         Duration.ofSeconds(1));

@@ -73,6 +73,7 @@ final class LiveNode implements AutoCloseable {
     this.handover = new HandoverWiring(context, features, roster);
     handover.runOnSignal();
     entities.startWakers(features.open);
+    entities.followTasks(api.tasks());
     context.spawn(
         "standing",
         NodeStanding.create(

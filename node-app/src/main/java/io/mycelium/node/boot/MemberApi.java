@@ -29,6 +29,7 @@ import io.mycelium.node.api.live.LiveJobs;
 import io.mycelium.node.api.live.ResourceTypes;
 import io.mycelium.node.api.live.StepPorts;
 import io.mycelium.node.api.openapi.OpenApi;
+import io.mycelium.node.api.task.TaskBoard;
 import io.mycelium.node.apply.FleetFileRoutes;
 import io.mycelium.node.bundle.BundleWiring;
 import io.mycelium.node.content.KeyRecords;
@@ -136,6 +137,10 @@ final class MemberApi implements AutoCloseable {
             context,
             () -> roster.map(KnownRoster::members).orElse(List.of()),
             secrets.replacement(notices.webhooks()::encrypted));
+  }
+
+  TaskBoard tasks() {
+    return dashboard.tasks();
   }
 
   /** Starts the features that have routes, and listens; {@code ofMachine} answers at once. */

@@ -148,7 +148,7 @@ final class DrainRun implements StepTasks.Observer {
 
   /** Moves all but the tasks that simply start again elsewhere. */
   private void moveAhead(List<String> keepers) {
-    // Declared moves come first, since a drain stops the residents that they may depend on.
+    // Declared moves come first, since a drained node starts no task that they may depend on.
     moveDeclared(open(keepers));
     mark();
     // The later step that moves the data reports any copies that are left.
@@ -179,12 +179,12 @@ final class DrainRun implements StepTasks.Observer {
   /** Returns the tasks that are still on the node when the time is over. */
   private List<String> awaitEmpty(List<String> keepers) {
     Duration begun = fleet.clock().now();
-    for (List<Resource> open = open(keepers); !open.isEmpty(); open = open(keepers)) {
+    for (List<Resource> open = next(keepers); !open.isEmpty(); open = next(keepers)) {
       requireWanted();
-      // A replica stays until its successor is healthy and its connections have ended.
+      // A replica waits for its successor and its connections, and a resident for all other tasks.
       boolean waits =
           order.untilEmpty()
-              || open.stream().anyMatch(task -> originOf(task) instanceof TaskOrigin.Replica);
+              || open.stream().anyMatch(task -> originOf(task) instanceof TaskOrigin.Endless);
       Duration end = begun.plus(waits ? order.timeout() : DrainWork.MOVE_PATIENCE);
       if (fleet.clock().now().compareTo(end) > 0) {
         return open.stream().map(Resource::name).toList();
@@ -197,6 +197,14 @@ final class DrainRun implements StepTasks.Observer {
       fleet.clock().pause(StepTasks.POLL);
     }
     return List.of();
+  }
+
+  /** The tasks that leave the node next. Those of residents stop when no other is left. */
+  private List<Resource> next(List<String> keepers) {
+    List<Resource> open = open(keepers);
+    List<Resource> others =
+        open.stream().filter(task -> !(originOf(task) instanceof TaskOrigin.Resident)).toList();
+    return others.isEmpty() ? open : others;
   }
 
   private void moveTasks(List<Resource> open) {

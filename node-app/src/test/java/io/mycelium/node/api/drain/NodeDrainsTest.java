@@ -111,6 +111,30 @@ final class NodeDrainsTest {
   }
 
   @Test
+  void move_leavesResidentsAlone_andDoesNotBlameThem_whileAnotherTaskStays() {
+    fleet.run("row");
+    fleet.runOf("cache", "resident.cache.1");
+    fleet.migration = "failed";
+
+    assertThat(finish(drains, MOVE).tasks()).containsExactly("row");
+    assertThat(fleet.done).doesNotContain("restart resident.cache.1");
+  }
+
+  @Test
+  void move_waitsForResidentsUntilItsTimeout_sinceTheyStopLast() {
+    fleet.run("plain");
+    fleet.runOf("cache", "resident.cache.1");
+    Duration begun = fleet.now();
+
+    assertThat(
+            finish(drains, new DrainOrder(NODE, true, "1", true, Duration.ofSeconds(150), false))
+                .tasks())
+        .containsExactly("resident.cache.1");
+    assertThat(fleet.done).contains("restart plain");
+    assertThat(fleet.lastRestart.minus(begun)).isGreaterThan(Duration.ofSeconds(75));
+  }
+
+  @Test
   void move_withPodsThatStay_failsAndNamesThem() {
     fleet.pods =
         new DrainedFleet.Pods(List.of("pod a/held"), List.of("pod a/bare has no controller"));
@@ -238,6 +262,7 @@ final class NodeDrainsTest {
     volatile String submittedBy = TaskOrigin.Endless.COMMAND;
     volatile DrainedFleet.Pods pods = DrainedFleet.Pods.NONE;
     volatile Duration skipped = Duration.ZERO;
+    volatile Duration lastRestart = Duration.ZERO;
     private volatile boolean drained;
 
     NodeDrains anotherNode() {
@@ -245,11 +270,15 @@ final class NodeDrainsTest {
     }
 
     void run(String... names) {
+      runOf("store", names);
+    }
+
+    void runOf(String component, String... names) {
       for (String name : names) {
         tasks.put(
             name,
             new Resource(
-                name, Map.of("state", "running", "node", NODE.value(), "component", "store")));
+                name, Map.of("state", "running", "node", NODE.value(), "component", component)));
       }
     }
 
@@ -300,7 +329,11 @@ final class NodeDrainsTest {
     @Override
     public Outcome restart(TaskId task, NodeId from, Principal who) {
       done.add("restart " + task);
-      tasks.remove(task.value());
+      lastRestart = now();
+      // A resident's task is bound to its node.
+      if (!(originOf(task) instanceof TaskOrigin.Resident)) {
+        tasks.remove(task.value());
+      }
       return DONE;
     }
 
