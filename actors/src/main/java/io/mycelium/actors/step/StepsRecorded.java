@@ -40,6 +40,7 @@ public record StepsRecorded(
     this(attempt, request, steps, Map.of(), Map.of());
   }
 
+  // COMPAT(0.6): 0.4.0 reads only the base version.
   @Override
   public boolean usesAddedFields() {
     return !recipes.isEmpty() || !ranges.isEmpty();
