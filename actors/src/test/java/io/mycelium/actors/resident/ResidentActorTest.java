@@ -142,8 +142,7 @@ final class ResidentActorTest {
     var _ =
         after(
             new ResidentCommand.FromTask(
-                new TaskReply.Description(
-                    FIRST, body, phase, 1, node(1), "", 0, List.of(), List.of(), 0, null)));
+                new TaskReply.Description(FIRST, body, phase, 1, node(1), "", 0, List.of(), null)));
     first = member(1, NodeKind.RHIZOMORPH, "north", "drained");
     var _ = after(new ResidentCommand.Tick());
   }
