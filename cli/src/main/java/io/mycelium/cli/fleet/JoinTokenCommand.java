@@ -100,15 +100,14 @@ public final class JoinTokenCommand extends CommandGroup {
 
   @Command(name = "create", description = "Prints a new join token. It is shown only once.")
   int create(@Mixin FleetCommand verb, @Mixin Limits limits) {
-    // A version without workers refuses the field, even if it is false.
     var order =
         new JoinTokenOrder(
             limits.ttl.toSeconds(),
             limits.uses,
             limits.zone,
             limits.authority,
-            limits.worker ? true : null,
-            limits.promotable ? true : null,
+            limits.worker,
+            limits.promotable,
             limits.forgetAfterSeconds());
     JsonNode token = verb.ask(MachinesApi.CREATE_JOIN_TOKEN.at().body(order));
     return verb.done(

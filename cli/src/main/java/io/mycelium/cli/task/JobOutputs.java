@@ -181,7 +181,7 @@ final class JobOutputs {
                 return !end.isOver() && job.succeeded() > releases.size();
               });
     } catch (RefusedException _) {
-      // The fleet is away, or its node is too old for groups.
+      // The fleet is away; the items are fetched later.
     }
   }
 

@@ -180,13 +180,7 @@ public final class TaskReproduceCommand extends FleetCommand {
 
   private static byte[] input(ApiClient client, Task task) {
     ByteArrayOutputStream input = new ByteArrayOutputStream();
-    try {
-      client.download(TasksApi.GET_TASK_INPUT.at(task.id()).target(), input);
-    } catch (RefusedException e) {
-      throw ApiError.NOT_FOUND.caused(e)
-          ? refusal(task, "the node does not give its input, which needs version 0.4.0 or later")
-          : e;
-    }
+    client.download(TasksApi.GET_TASK_INPUT.at(task.id()).target(), input);
     return input.toByteArray();
   }
 

@@ -230,20 +230,13 @@ public final class JoinClient {
   private Optional<Approved> checkAsWorker(URI url, KeyPair keys, boolean demanded) {
     Approved approved;
     try {
-      // INVARIANT: no host. A version without workers ignores the role, but can't certify that.
       approved =
           check(
               url,
               new Applicant(keys, demanded ? JoinMessages.WORKER : JoinMessages.ANY, null, ""));
     } catch (WardenException refused) {
-      if (!(refused.getCause() instanceof NeedsPortsException)) {
+      if (demanded || !(refused.getCause() instanceof NeedsPortsException)) {
         throw refused;
-      }
-      if (demanded) {
-        throw new WardenException(
-            "the fleet at %s runs a version without workers; upgrade its members to %s first"
-                .formatted(url, ProgramVersion.CURRENT),
-            refused);
       }
       return Optional.empty();
     }

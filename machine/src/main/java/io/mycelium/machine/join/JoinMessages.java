@@ -62,7 +62,7 @@ public final class JoinMessages {
           .takes(Body.json(Leaving.class), MachinesApi.MAX_BYTES)
           .fails(INVALID, FORBIDDEN, CONFLICT, OVERLOADED, UNAVAILABLE);
 
-  /** The role of a machine that can only be a member, as all of versions without workers. */
+  /** The role of a machine that can only be a member. */
   public static final String MEMBER = "member";
 
   static final String WORKER = "worker";
@@ -139,7 +139,7 @@ public final class JoinMessages {
    *
    * @param authorityKey in PKCS #8; empty unless the token grants it
    * @param revoked the reason for each revoked node id
-   * @param roster for a worker, the members and itself; null from a version without workers
+   * @param roster for a worker, the members and itself
    */
   @Field(schema = "JoinGrant")
   public record Grant(

@@ -33,7 +33,7 @@ public final class JoinTokens {
   private static final int ID_LENGTH = 12;
   private static final String REMEDY = "; create another with 'mycelium join-token create'";
 
-  /** Ends the hash of a worker's token, so that a version without workers matches no secret. */
+  /** Ends the stored hash of a token that admits only workers. */
   private static final String FOR_WORKERS = ":worker";
 
   private final Records<Entry> records;

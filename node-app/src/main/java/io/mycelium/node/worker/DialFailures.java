@@ -28,7 +28,7 @@ final class DialFailures {
                   || hasCause(failure, CertificateException.class) ->
               "check this machine's clock, and that no proxy ends TLS";
           case SSLException _, EOFException _ ->
-              "the member may be starting, or run a release without workers; its log has the cause. If it was restored from a backup with an earlier authority, it needs 'mycelium keys replace authority --include'";
+              "the member may be starting; its log has the cause. If it was restored from a backup with an earlier authority, it needs 'mycelium keys replace authority --include'";
           default -> "";
         };
     return OperatorWords.reason(failure) + (remedy.isEmpty() ? "" : " (" + remedy + ")");

@@ -96,7 +96,7 @@ final class AdmittingNode implements AutoCloseable {
         });
   }
 
-  /** Drops the role of each request to join, as if one side had a version without workers. */
+  /** Drops the role of each request to join, so that it asks to be a member. */
   void ignoreRoles() {
     ignoresRoles = true;
   }

@@ -217,7 +217,7 @@ final class WorkerJoinTest {
   }
 
   @Test
-  void join_withAVersionWithoutWorkersOnOneSide_isRefusedWithTheRemedy() throws IOException {
+  void join_asAMemberWhereOnlyWorkersMay_isRefusedWithTheRemedy() throws IOException {
     JoinToken plain = token(false, false);
     JoinToken forWorkers = token(false, true);
     founder.ignoreRoles();
@@ -227,10 +227,8 @@ final class WorkerJoinTest {
     moveToCassandra();
     assertThat(refusal(root -> join(root, forWorkers, false)))
         .contains("can only be a worker", "admits only workers");
-    assertThat(refusal(root -> join(root, plain, true)))
-        .contains("runs a version without workers", "upgrade its members");
 
-    // An older member compares the whole hash.
+    // The stored hash says that the token admits only workers.
     assertThat(founder.admission().tokens().named(forWorkers.secret()).getFirst().sha256())
         .doesNotMatch("[0-9a-f]{64}");
   }
