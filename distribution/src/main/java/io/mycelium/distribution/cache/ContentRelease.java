@@ -4,6 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.release.Release;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +28,15 @@ public record ContentRelease(
         manifest.declaration().versionOn(Platform.HERE),
         manifest.retention(),
         withdrawn);
+  }
+
+  /** The release of a bundle in the log. */
+  public static ContentRelease of(Release bundle) {
+    return new ContentRelease(
+        bundle.component(),
+        bundle.publication().versionOn(Platform.HERE),
+        bundle.traits().retention(),
+        bundle.withdrawn().isPresent());
   }
 
   /** The components of some releases. */

@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param maxRestarts how often a server that ignores ranges is read again from the start
  * @param retries for answers such as 429 and 503
  * @param environment names proxies and the folders of credential helpers
+ * @param isGuest whether the JVM is an application's, whose system properties must not change
  */
 public record HttpSettings(
     Duration connectTimeout,
@@ -19,7 +20,24 @@ public record HttpSettings(
     int maxRedirects,
     int maxRestarts,
     Retries retries,
-    Environment environment) {
+    Environment environment,
+    boolean isGuest) {
+  /** For a JVM of our own. */
+  public HttpSettings(
+      Duration connectTimeout,
+      Duration answerTimeout,
+      int maxRedirects,
+      int maxRestarts,
+      Retries retries,
+      Environment environment) {
+    this(connectTimeout, answerTimeout, maxRedirects, maxRestarts, retries, environment, false);
+  }
+
+  /** The same in an application's JVM. */
+  public HttpSettings asGuest() {
+    return new HttpSettings(
+        connectTimeout, answerTimeout, maxRedirects, maxRestarts, retries, environment, true);
+  }
 
   /** For servers on the Internet. */
   public static HttpSettings defaults() {

@@ -33,7 +33,8 @@ public final class Sources {
     return open(source, HttpSettings.defaults());
   }
 
-  static Source open(SourceSettings source, HttpSettings settings) {
+  /** The same with other limits. */
+  public static Source open(SourceSettings source, HttpSettings settings) {
     URI address = source.address();
     return switch (scheme(address)) {
       case "maven+file", "maven+http", "maven+https" -> maven(source, settings);

@@ -9,9 +9,10 @@ import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -55,21 +56,12 @@ public final class StatementFile {
    * @throws IOException if the file is not of this format
    */
   public static ReleaseLog read(Path file, KeyId rootId) throws IOException {
-    try (DataInputStream in =
-        new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-      if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
-        throw new IOException(file + " does not begin as a file of release statements does");
-      }
-      PublicKeySet root = PublicKeySet.decode(readRecord(file, in, PublicKeySet.MAX_BYTES));
-      ReleaseLog log = ReleaseLog.replay(rootId, root, List.of());
+    try (InputStream in = Files.newInputStream(file)) {
+      Reader reader = new Reader(file.toString(), in);
+      ReleaseLog log = ReleaseLog.replay(rootId, reader.firstKey(), List.of());
       StatementStore store = StatementStore.temporary();
-      in.mark(1);
-      while (in.read() >= 0) {
-        in.reset();
-        log =
-            log.replayed(
-                new SignedStatement(readRecord(file, in, SignedStatement.MAX_BYTES)), store);
-        in.mark(1);
+      while (reader.hasNext()) {
+        log = log.replayed(reader.next(), store);
       }
       return log;
     }
@@ -77,22 +69,59 @@ public final class StatementFile {
 
   /** The root key that a file claims to begin with. */
   static PublicKeySet firstKey(Path file) throws IOException {
-    try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
-      in.skipNBytes(MAGIC.length);
-      return PublicKeySet.decode(readRecord(file, in, PublicKeySet.MAX_BYTES));
+    try (InputStream in = Files.newInputStream(file)) {
+      return new Reader(file.toString(), in).firstKey();
     }
   }
 
-  private static byte[] readRecord(Path file, DataInputStream in, int maxBytes) throws IOException {
-    int length = in.readInt();
-    if (length < 1 || length > maxBytes) {
-      throw new IOException(
-          "%s has a record of %d bytes; allowed are 1 to %d".formatted(file, length, maxBytes));
+  /** Reads such a file one statement at a time, and verifies none. */
+  public static final class Reader {
+    private final String name;
+    private final InputStream in;
+    private final PublicKeySet firstKey;
+
+    Reader(String name, InputStream stream) throws IOException {
+      this.name = name;
+      this.in = new BufferedInputStream(stream);
+      if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
+        throw new IOException(name + " does not begin as a file of release statements does");
+      }
+      this.firstKey = PublicKeySet.decode(record(PublicKeySet.MAX_BYTES));
     }
-    byte[] bytes = in.readNBytes(length);
-    if (bytes.length < length) {
-      throw new IOException("%s ends in the middle of a record".formatted(file));
+
+    /** The root key that the log claims to begin with. */
+    public PublicKeySet firstKey() {
+      return firstKey;
     }
-    return bytes;
+
+    /** Whether the file goes on. */
+    public boolean hasNext() throws IOException {
+      in.mark(1);
+      boolean goesOn = in.read() >= 0;
+      in.reset();
+      return goesOn;
+    }
+
+    /** The next statement. */
+    public SignedStatement next() throws IOException {
+      return new SignedStatement(record(SignedStatement.MAX_BYTES));
+    }
+
+    private byte[] record(int maxBytes) throws IOException {
+      int length = ByteBuffer.wrap(exactly(Integer.BYTES)).getInt();
+      if (length < 1 || length > maxBytes) {
+        throw new IOException(
+            "%s has a record of %d bytes; allowed are 1 to %d".formatted(name, length, maxBytes));
+      }
+      return exactly(length);
+    }
+
+    private byte[] exactly(int length) throws IOException {
+      byte[] bytes = in.readNBytes(length);
+      if (bytes.length < length) {
+        throw new IOException("%s ends in the middle of a record".formatted(name));
+      }
+      return bytes;
+    }
   }
 }

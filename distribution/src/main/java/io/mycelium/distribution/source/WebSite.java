@@ -58,7 +58,9 @@ record WebSite(
     }
     Login login = new Login(base, source.login(), source.server(), settings.environment());
     Proxies proxies = new Proxies(source.proxy(), settings.environment());
-    Proxies.allowLoginForTunnels();
+    if (!settings.isGuest()) {
+      Proxies.allowLoginForTunnels();
+    }
     HttpClient.Builder client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

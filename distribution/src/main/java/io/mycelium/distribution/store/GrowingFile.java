@@ -51,6 +51,14 @@ final class GrowingFile {
     }
   }
 
+  /** Frees the file's descriptor until its next use. */
+  void close() throws IOException {
+    if (file != null) {
+      file.close();
+      file = null;
+    }
+  }
+
   private RandomAccessFile open() throws IOException {
     if (file == null) {
       Path place = path == null ? Files.createTempFile("mycelium-", ".statements") : path;

@@ -141,6 +141,14 @@ public final class StatementStore implements StatementKeeper {
     }
   }
 
+  /** Closes the files of a store in a folder, for a JVM that goes on without it. */
+  public synchronized void close() throws IOException {
+    statements.close();
+    if (index != null) {
+      index.close();
+    }
+  }
+
   @Override
   public synchronized boolean hasVerified(long at, SignedStatement signed) {
     LogEntry known = at(at);

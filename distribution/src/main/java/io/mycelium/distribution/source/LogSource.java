@@ -1,0 +1,150 @@
+package io.mycelium.distribution.source;
+
+import io.mycelium.distribution.source.access.Addresses;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link StatementFile} beside the bundles of a folder or a web server. Thread-safe. */
+public final class LogSource implements AutoCloseable {
+  /** A server that sends less than this in the time for an answer is given up. */
+  private static final long MIN_BYTES = 16 << 10;
+
+  private final URI address;
+  private final HttpSettings settings;
+  private final @Nullable WebSite site;
+
+  /** The entity tag of the last file that {@link #readIfChanged} has read without a failure. */
+  private volatile @Nullable String tag;
+
+  /** Judges the statements of a file, and throws to refuse them. */
+  @FunctionalInterface
+  public interface Reading {
+    void of(StatementFile.Reader file) throws IOException;
+  }
+
+  private LogSource(URI address, HttpSettings settings, @Nullable WebSite site) {
+    this.address = address;
+    this.settings = settings;
+    this.site = site;
+  }
+
+  /** The log of a source; empty for a registry or a Maven repository, which hold only bundles. */
+  public static Optional<LogSource> of(SourceSettings source, HttpSettings settings) {
+    URI base = source.address();
+    return switch (String.valueOf(base.getScheme()).toLowerCase(Locale.ROOT)) {
+      case "file" ->
+          Optional.of(
+              new LogSource(Path.of(base).resolve(StatementFile.NAME).toUri(), settings, null));
+      case "http", "https" -> {
+        WebSite site = WebSite.open(base, source, settings);
+        yield Optional.of(new LogSource(site.resolve(StatementFile.NAME), settings, site));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  /**
+   * Reads the file. Blocks.
+   *
+   * @throws SourceException if it can't be read
+   */
+  public void read(Reading reading) {
+    read(reading, false);
+  }
+
+  /** The same, but returns false at once if the server says that the last file is still current. */
+  public boolean readIfChanged(Reading reading) {
+    return read(reading, true);
+  }
+
+  private boolean read(Reading reading, boolean isFollowing) {
+    try {
+      if (site != null) {
+        return fetch(new HttpExchange(site, settings), reading, isFollowing);
+      }
+      try (InputStream in = Files.newInputStream(Path.of(address))) {
+        reading.of(new StatementFile.Reader(toString(), in));
+        return true;
+      }
+    } catch (IOException e) {
+      throw new SourceException("%s can't be read: %s".formatted(this, e), e);
+    }
+  }
+
+  private boolean fetch(HttpExchange exchange, Reading reading, boolean isFollowing)
+      throws IOException {
+    String known = isFollowing ? tag : null;
+    // A cache on the way must not hold back a revocation.
+    Map<String, String> headers =
+        known == null
+            ? Map.of("Cache-Control", "no-cache")
+            : Map.of("Cache-Control", "no-cache", "If-None-Match", known);
+    HttpResponse<InputStream> answer = exchange.send(HttpExchange.Request.get(address, headers));
+    if (answer.statusCode() == 304 && known != null) {
+      HttpExchange.discard(answer.body());
+      return false;
+    }
+    if (answer.statusCode() != 200) {
+      throw exchange.refused(answer);
+    }
+    CompletableFuture<Boolean> stalled = new CompletableFuture<>();
+    watch(exchange, stalled);
+    try (InputStream in = answer.body()) {
+      reading.of(new StatementFile.Reader(toString(), in));
+      if (isFollowing) {
+        tag = answer.headers().firstValue("ETag").orElse(null);
+      }
+      return true;
+    } catch (IOException e) {
+      throw stalled.getNow(false)
+          ? new IOException(
+              "less than %d bytes came within %s".formatted(MIN_BYTES, settings.answerTimeout()), e)
+          : e;
+    } finally {
+      stalled.complete(false);
+    }
+  }
+
+  /** Ends a body that stalls; the timeout of a request ends with the head of its answer. */
+  private void watch(HttpExchange exchange, CompletableFuture<Boolean> stalled) {
+    long before = exchange.receivedBytes();
+    Duration limit = settings.answerTimeout();
+    var _ =
+        stalled
+            .copy()
+            .completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS)
+            .thenAccept(
+                isLate -> {
+                  if (isLate && exchange.receivedBytes() - before >= MIN_BYTES) {
+                    watch(exchange, stalled);
+                  } else if (isLate && stalled.complete(true)) {
+                    exchange.close();
+                  }
+                });
+  }
+
+  /** The file's address without secrets. */
+  @Override
+  public String toString() {
+    return Addresses.shown(address);
+  }
+
+  /** Ends all requests. */
+  @Override
+  public void close() {
+    if (site != null) {
+      site.close();
+    }
+  }
+}
