@@ -53,6 +53,13 @@ public record NodeFacilities(
   public interface LogSink {
     /** Appends a line. */
     void line(Level level, String line);
+
+    /**
+     * Whether it also takes the component's records of the JDK's loggers, by a JVM-wide handler.
+     */
+    default boolean takesJdkRecords() {
+      return true;
+    }
   }
 
   /** The severity of a line. */

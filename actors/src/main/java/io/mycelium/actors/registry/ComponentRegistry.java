@@ -185,16 +185,7 @@ public final class ComponentRegistry implements Releases {
    * belongs to all of them.
    */
   public List<ContentRelease> releases(Digest root) {
-    return known
-        .releases(root, Integer.MAX_VALUE)
-        .map(
-            release ->
-                new ContentRelease(
-                    release.component(),
-                    release.publication().versionOn(Platform.HERE),
-                    release.traits().retention(),
-                    release.withdrawn().isPresent()))
-        .toList();
+    return known.releases(root, Integer.MAX_VALUE).map(ContentRelease::of).toList();
   }
 
   /**
@@ -244,12 +235,12 @@ public final class ComponentRegistry implements Releases {
 
   @Override
   public Optional<Release> newest(ComponentId component, VersionRange range) {
-    return best(component, range).map(ComponentRegistry::facts);
+    return best(component, range).map(Release::of);
   }
 
   @Override
   public Optional<Release> exactly(ComponentId component, Version version) {
-    return log().bundle(component, version).map(ComponentRegistry::facts);
+    return log().bundle(component, version).map(Release::of);
   }
 
   @Override
@@ -388,23 +379,6 @@ public final class ComponentRegistry implements Releases {
   private static io.mycelium.distribution.release.Release own(
       io.mycelium.distribution.release.Release release) {
     return release.bundleFor(Platform.HERE).orElse(release);
-  }
-
-  private static Release facts(io.mycelium.distribution.release.Release all) {
-    var release = own(all);
-    Publication published = release.publication();
-    return new Release(
-        published.component(),
-        published.versionOn(Platform.HERE),
-        published.root(),
-        published.envelopeDigest(),
-        release.index(),
-        !release.isUsable(),
-        release.isRevoked(),
-        published.traits().runsOn(Platform.HERE)
-            ? ""
-            : Platform.mismatch(
-                published.component() + " " + published.version(), all.platforms(), Platform.HERE));
   }
 
   /** The registration of a listener; closing it removes the listener. */

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.fetch;
 
 import java.io.Serial;
+import org.jspecify.annotations.Nullable;
 
 /** A bundle can't be obtained; the message is for the operator. */
 public final class BundleException extends RuntimeException {
@@ -22,7 +23,12 @@ public final class BundleException extends RuntimeException {
 
   /** Creates the exception; the message gives the cause and the remedy. */
   public BundleException(Kind kind, String message) {
-    super(message);
+    this(kind, message, null);
+  }
+
+  /** The same with the failure of the download or the cache. */
+  public BundleException(Kind kind, String message, @Nullable Throwable cause) {
+    super(message, cause);
     this.kind = kind;
   }
 

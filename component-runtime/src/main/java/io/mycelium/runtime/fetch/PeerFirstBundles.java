@@ -196,9 +196,11 @@ public final class PeerFirstBundles implements Bundles {
       String liars = report == null ? "" : blame(report);
       throw new BundleException(
           BundleException.Kind.UNAVAILABLE,
-          String.valueOf(e.getMessage()) + (liars.isEmpty() ? "" : "; " + liars));
+          String.valueOf(e.getMessage()) + (liars.isEmpty() ? "" : "; " + liars),
+          e);
     } catch (CacheException e) {
-      throw new BundleException(BundleException.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+      throw new BundleException(
+          BundleException.Kind.UNAVAILABLE, String.valueOf(e.getMessage()), e);
     }
   }
 

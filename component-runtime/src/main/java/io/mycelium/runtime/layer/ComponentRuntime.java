@@ -25,11 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * The tier {@code layer}: loads components into this JVM. To load modules, the JVM must have {@code
- * io.mycelium.api} in its boot layer: {@code --module-path <component-api jar> --add-modules
- * io.mycelium.api}, with the rest of the node on the class path.
- */
+/** The tier {@code layer}: loads components into this JVM. */
 public final class ComponentRuntime implements Tier, AutoCloseable {
   /** How often the timer checks whether a requested class count is due. */
   private static final Duration COUNT_CHECK = Duration.ofSeconds(1);

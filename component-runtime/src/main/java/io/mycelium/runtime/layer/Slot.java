@@ -44,6 +44,7 @@ final class Slot {
   private final RuntimeLimits limits;
   private final SlotMeasures measures;
   private final long declaredBytes;
+  private final boolean takesJdkRecords;
   private volatile @Nullable Component component;
   private volatile boolean mayDefer;
 
@@ -53,6 +54,7 @@ final class Slot {
     this.limits = ports.limits();
     this.measures = ports.measures();
     this.declaredBytes = request.memoryBytes();
+    this.takesJdkRecords = request.facilities().log().takesJdkRecords();
     log = new SlotLog(new BoundedLog(request.facilities().log(), new LineBudget(ports.nanos())));
     threads = new SlotThreads(name, code.loader(), code::thread, log::warn);
     context =
@@ -102,7 +104,7 @@ final class Slot {
   }
 
   private void makeAndStart() throws Exception {
-    SlotLibraries.prepare(code.loader(), log);
+    SlotLibraries.prepare(code.loader(), log, takesJdkRecords);
     Component made = code.make();
     component = made;
     mayDefer = overridesDefer(made.getClass());

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * @param main the component's constructor
  */
 record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) implements SlotCode {
-  private static final String API = "io.mycelium.api";
+  private static final String API = ApiModule.NAME;
 
   /** Resolves the jars and finds the main class; no code of the component runs yet. */
   static SlotLayer open(String slot, List<Path> jars, String mainClass) {
@@ -56,13 +56,9 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
   }
 
   private static SlotLayer asModules(String slot, List<Path> jars, String mainClass) {
-    if (ModuleLayer.boot().findModule(API).isEmpty()) {
-      throw new IllegalStateException(
-          "module %s is not in the boot layer: start the JVM with --module-path and --add-modules %s"
-              .formatted(API, API));
-    }
+
     Configuration configuration =
-        resolve(slot, finder(slot, jars), ModuleLayer.boot().configuration());
+        resolve(slot, finder(slot, jars), ApiModule.LAYER.configuration());
     Map<String, ClassLoader> borrowed = new HashMap<>();
     configuration.modules().forEach(module -> borrow(module, configuration, borrowed));
     SlotLoader loader = new SlotLoader(slot, packages(slot, configuration), borrowed);
@@ -72,8 +68,12 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
         loader,
         () -> {
           ModuleLayer.Controller layer =
-              ModuleLayer.defineModules(configuration, List.of(ModuleLayer.boot()), name -> loader);
+              ModuleLayer.defineModules(configuration, List.of(ApiModule.LAYER), name -> loader);
           enableNativeAccess(layer);
+          layer
+              .layer()
+              .modules()
+              .forEach(module -> layer.addReads(module, Component.class.getModule()));
           Class<?> type = mainType(slot, loader, mainClass);
           layer.addOpens(type.getModule(), type.getPackageName(), SlotLayer.class.getModule());
           return constructor(slot, type);
@@ -203,7 +203,9 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
   private static void borrow(
       ResolvedModule module, Configuration own, Map<String, ClassLoader> borrowed) {
     for (ResolvedModule read : module.reads()) {
-      if (!read.configuration().equals(own)) {
+      if (read.name().equals(API)) {
+        ApiModule.PACKAGES.forEach(name -> borrowed.put(name, Component.class.getClassLoader()));
+      } else if (!read.configuration().equals(own)) {
         ClassLoader loader = ModuleLayer.boot().findLoader(read.name());
         if (ClassLoader.getSystemClassLoader().equals(loader)) {
           read.reference().descriptor().packages().forEach(name -> borrowed.put(name, loader));

@@ -1,8 +1,8 @@
 package io.mycelium.runtime.leak;
 
+import io.mycelium.runtime.OwnCode;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ final class HeapWalk implements AutoCloseable {
     }
   }
 
-  private List<String> command(Path dump, List<String> question) {
+  private List<String> command(Path dump, List<String> question) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -97,20 +97,12 @@ final class HeapWalk implements AutoCloseable {
                 "-Xmn32m",
                 "-XX:+UseSerialGC",
                 "-cp",
-                ownCode().toString(),
+                OwnCode.of(HeapWalk.class, output.resolveSibling("runtime.jar")).toString(),
                 HeapWalkMain.class.getName(),
                 dump.toString(),
                 Long.toString(limit.toSeconds())));
     command.addAll(question);
     return command;
-  }
-
-  private static Path ownCode() {
-    try {
-      return Path.of(HeapWalk.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   private static Map<String, String> parse(String lines) {

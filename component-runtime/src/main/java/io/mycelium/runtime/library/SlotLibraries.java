@@ -21,10 +21,12 @@ public final class SlotLibraries {
    * Runs on a thread of the slot before the component is created, because drivers are code of the
    * component. A failure is logged and does not stop the load.
    */
-  public static void prepare(ClassLoader code, SlotLog log) {
+  public static void prepare(ClassLoader code, SlotLog log, boolean takesJdkRecords) {
     if (code instanceof SlotLoader loader) {
       LibraryLog lines = new LibraryLog(log.sink());
-      withSystemLoader(() -> JdkLogBridge.open(loader, lines));
+      if (takesJdkRecords) {
+        withSystemLoader(() -> JdkLogBridge.open(loader, lines));
+      }
       try {
         Slf4jBinding.install(loader, lines);
       } catch (IOException

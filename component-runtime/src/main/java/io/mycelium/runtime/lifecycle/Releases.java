@@ -4,6 +4,8 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.release.Publication;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +117,26 @@ public interface Releases {
       boolean yanked,
       boolean revoked,
       String foreign) {
+    /** A release in the log, with its bundle for this platform if it has one. */
+    public static Release of(io.mycelium.distribution.release.Release all) {
+      var release = all.bundleFor(Platform.HERE).orElse(all);
+      Publication published = release.publication();
+      return new Release(
+          published.component(),
+          published.versionOn(Platform.HERE),
+          published.root(),
+          published.envelopeDigest(),
+          release.index(),
+          !release.isUsable(),
+          release.isRevoked(),
+          published.traits().runsOn(Platform.HERE)
+              ? ""
+              : Platform.mismatch(
+                  published.component() + " " + published.version(),
+                  all.platforms(),
+                  Platform.HERE));
+    }
+
     /** The word for a release that is not usable. */
     public String withdrawal() {
       return revoked ? "revoked" : "yanked";

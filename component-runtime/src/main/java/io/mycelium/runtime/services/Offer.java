@@ -28,6 +28,7 @@ public final class Offer implements Registration {
 
   private final Contract service;
   private final Provider provider;
+  private final String name;
   private final Target target;
   private final Consumer<? super Offer> withdrawn;
   private final LeasedSlot uses = new LeasedSlot(Services.MAX_CALLS);
@@ -42,8 +43,16 @@ public final class Offer implements Registration {
       Contract service, Provider provider, Target target, Consumer<? super Offer> withdrawn) {
     this.service = service;
     this.provider = provider;
+    this.name =
+        "%s, offered by %s@%s#%d"
+            .formatted(
+                service.name(), provider.component(), provider.version(), provider.generation());
     this.target = target;
     this.withdrawn = withdrawn;
+  }
+
+  Provider provider() {
+    return provider;
   }
 
   Contract service() {
@@ -186,7 +195,6 @@ public final class Offer implements Registration {
 
   @Override
   public String toString() {
-    return "%s, offered by %s@%s#%d"
-        .formatted(service.name(), provider.component(), provider.version(), provider.generation());
+    return name;
   }
 }

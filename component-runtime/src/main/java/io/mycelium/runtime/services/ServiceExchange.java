@@ -1,5 +1,6 @@
 package io.mycelium.runtime.services;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The registry of this node's current service offers, which routes calls to them. */
@@ -51,30 +53,40 @@ public final class ServiceExchange implements ServiceEndpoint {
   public List<Contract> missing(List<Contract> required) {
     lock.lock();
     try {
-      return required.stream().filter(service -> newest(service).isEmpty()).toList();
+      return required.stream().filter(service -> newest(service, _ -> true).isEmpty()).toList();
     } finally {
       lock.unlock();
     }
   }
 
   /** The newest offer; the lock is held. */
-  private Optional<Offer> newest(Contract required) {
+  private Optional<Offer> newest(Contract required, Predicate<Provider> among) {
     return offers.getOrDefault(required.name(), List.of()).stream()
-        .filter(offer -> offer.service().satisfies(required))
+        .filter(offer -> offer.service().satisfies(required) && among.test(offer.provider()))
         .max(Offer.BY_AGE);
   }
 
   @Override
   public ServiceAnswer call(Contract required, String consumer, ServiceCall call) {
-    long left = limits.rebind().toNanos();
+    return call(required, _ -> true, limits.rebind(), consumer, call);
+  }
+
+  /** The same among some providers only, and with another time to wait for one. */
+  public ServiceAnswer call(
+      Contract required,
+      Predicate<Provider> among,
+      Duration wait,
+      String consumer,
+      ServiceCall call) {
+    long left = wait.toNanos();
     try {
       while (true) {
-        Bound bound = bind(required, left);
+        Bound bound = bind(required, among, left);
         Offer offer = bound.offer();
         if (offer == null) {
           return new ServiceAnswer.Unavailable(
               "%s needs %s %s, and within %s no component on this node offered it"
-                  .formatted(consumer, required.name(), required.range(), limits.rebind()));
+                  .formatted(consumer, required.name(), required.range(), wait));
         }
         ServiceAnswer answer = offer.call(call, limits.call());
         if (!(answer instanceof ServiceAnswer.Untaken)) {
@@ -93,12 +105,13 @@ public final class ServiceExchange implements ServiceEndpoint {
   private record Bound(@Nullable Offer offer, long leftNanos) {}
 
   /** The newest offer; none when there was none in time. */
-  private Bound bind(Contract required, long waitNanos) throws InterruptedException {
+  private Bound bind(Contract required, Predicate<Provider> among, long waitNanos)
+      throws InterruptedException {
     long left = waitNanos;
     lock.lockInterruptibly();
     try {
       while (true) {
-        Optional<Offer> offer = newest(required);
+        Optional<Offer> offer = newest(required, among);
         if (offer.isPresent() || left <= 0) {
           return new Bound(offer.orElse(null), left);
         }

@@ -6,6 +6,7 @@ import io.mycelium.api.ServiceFailedException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer's handle on a service: its name and its endpoint, but no reference to a provider. */
@@ -13,14 +14,17 @@ public final class ServiceProxy implements InvocationHandler {
   private static final Object[] NONE = {};
 
   private final Class<?> contract;
-  private final ServiceEndpoint door;
+  private final Function<ServiceCall, ServiceAnswer> route;
   private final Contract required;
   private final String consumer;
 
   private ServiceProxy(
-      Class<?> contract, ServiceEndpoint door, Contract required, String consumer) {
+      Class<?> contract,
+      Function<ServiceCall, ServiceAnswer> route,
+      Contract required,
+      String consumer) {
     this.contract = contract;
-    this.door = door;
+    this.route = route;
     this.required = required;
     this.consumer = consumer;
   }
@@ -32,11 +36,20 @@ public final class ServiceProxy implements InvocationHandler {
    */
   public static <S> S of(
       Class<S> contract, ServiceEndpoint door, Contract required, String consumer) {
+    return routed(contract, call -> door.call(required, consumer, call), required, consumer);
+  }
+
+  /** The same for a consumer that chooses the provider of each call itself. */
+  public static <S> S routed(
+      Class<S> contract,
+      Function<ServiceCall, ServiceAnswer> route,
+      Contract required,
+      String consumer) {
     return contract.cast(
         Proxy.newProxyInstance(
             contract.getClassLoader(),
             new Class<?>[] {contract},
-            new ServiceProxy(contract, door, required, consumer)));
+            new ServiceProxy(contract, route, required, consumer)));
   }
 
   @Override
@@ -52,7 +65,7 @@ public final class ServiceProxy implements InvocationHandler {
         ValueWriter.arguments(contract, method.getName(), arguments == null ? NONE : arguments);
     ServiceCall call =
         new ServiceCall(method.getName(), LocalTarget.names(method.getParameterTypes()), written);
-    return value(method, door.call(required, consumer, call));
+    return value(method, route.apply(call));
   }
 
   private @Nullable Object value(Method method, ServiceAnswer answer) {

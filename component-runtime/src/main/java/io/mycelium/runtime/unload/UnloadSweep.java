@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.util.Map;
 import java.util.Objects;
+import java.util.ResourceBundle;
 import java.util.Set;
 import javax.management.JMException;
 import javax.management.MBeanServer;
@@ -33,6 +34,7 @@ public final class UnloadSweep {
     shutdownHooks();
     new JvmDefaults(this::isOurs).restore();
     flushBeanCaches();
+    ResourceBundle.clearCache(loader);
   }
 
   private boolean isOurs(@Nullable Object object) {

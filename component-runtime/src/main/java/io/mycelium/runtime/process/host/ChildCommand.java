@@ -1,10 +1,12 @@
 package io.mycelium.runtime.process.host;
 
 import io.mycelium.api.Component;
+import io.mycelium.runtime.OwnCode;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.process.child.ChildProgram;
-import java.net.URISyntaxException;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ final class ChildCommand {
    * @param files the limit of open files for the child and each of its children; only a shell can
    *     set it, and the JVM would raise a soft limit
    */
-  static List<String> of(long heapBytes, int files, Path socket, Path folder) {
+  static List<String> of(long heapBytes, int files, Path socket, Path folder) throws IOException {
     List<String> java =
         List.of(
             "/bin/sh",
@@ -33,12 +35,13 @@ final class ChildCommand {
             "ulimit -n \"$0\" 2>/dev/null; exec \"$@\"",
             Integer.toString(files),
             Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    return Stream.of(java, JvmAgents.arguments(), arguments(heapBytes, socket, folder))
+    return Stream.of(
+            java, JvmAgents.arguments(), arguments(heapBytes, folder), program(socket, folder))
         .flatMap(List::stream)
         .toList();
   }
 
-  private static List<String> arguments(long heapBytes, Path socket, Path folder) {
+  private static List<String> arguments(long heapBytes, Path folder) {
     return List.of(
         "-Xmx" + heapBytes,
         "-Xms" + Math.min(heapBytes, 8L << 20),
@@ -53,15 +56,25 @@ final class ChildCommand {
         "-Xlog:disable",
         "-Xlog:all=warning:stderr",
         "--sun-misc-unsafe-memory-access=allow",
-        "--enable-native-access=ALL-UNNAMED",
-        "--module-path",
-        home(Component.class).toString(),
-        "--add-modules",
-        API,
-        "-cp",
-        home(ComponentRuntime.class).toString(),
-        ChildProgram.class.getName(),
-        socket.toString());
+        "--enable-native-access=ALL-UNNAMED");
+  }
+
+  /** The API is a module in the child if it is one here; an application may have it in any jar. */
+  private static List<String> program(Path socket, Path folder) throws IOException {
+    Path api = OwnCode.of(Component.class, folder.resolve("api.jar"));
+    Path runtime = OwnCode.of(ComponentRuntime.class, folder.resolve("runtime.jar"));
+    String main = ChildProgram.class.getName();
+    return Component.class.getModule().isNamed()
+        ? List.of(
+            "--module-path",
+            api.toString(),
+            "--add-modules",
+            API,
+            "-cp",
+            runtime.toString(),
+            main,
+            socket.toString())
+        : List.of("-cp", api + File.pathSeparator + runtime, main, socket.toString());
   }
 
   /** The child's temporary folder, which is deleted with its working folder. */
@@ -73,13 +86,5 @@ final class ChildCommand {
   static void reduce(Map<String, String> environment, String mark) {
     environment.keySet().retainAll(KEPT);
     environment.put(ProcessTree.VARIABLE, mark);
-  }
-
-  private static Path home(Class<?> type) {
-    try {
-      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }
