@@ -15,6 +15,7 @@
     <module>component-api</module>
     <module>distribution</module>
     <module>component-runtime</module>
+    <module>component-host</module>
     <module>cluster-config</module>
     <module>actors</module>
     <module>persistence</module>
@@ -99,6 +100,7 @@
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <spring-boot.version>3.5.7</spring-boot.version>
 
     <test.fork.seconds>2700</test.fork.seconds>
     <!-- The flags of the shipped node, so that tests run what users run. -->
@@ -169,6 +171,7 @@
       <dependency><groupId>io.mycelium</groupId><artifactId>cli</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>cluster-config</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><version>${component-api.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>component-host</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${component-api.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>component-runtime</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>consensus-api</artifactId><version>0.1.0</version></dependency>
@@ -301,6 +304,7 @@
       </dependency>
       <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><version>${scala.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
+      <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-loader</artifactId><version>${spring-boot.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -1,0 +1,30 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.mycelium</groupId>
+    <artifactId>mycelium</artifactId>
+    <version>0.5.0</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>component-host</artifactId>
+  <name>Mycelium :: component-host</name>
+  <description>Fetches, verifies, loads, counts, updates and unloads components inside any Java application.</description>
+
+  <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-runtime</artifactId></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>distribution</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <!-- A test runs the host from the nested jars of a Spring Boot application. -->
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-loader</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

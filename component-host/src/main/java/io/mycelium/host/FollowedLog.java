@@ -1,0 +1,262 @@
+package io.mycelium.host;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.release.TreeHead;
+import io.mycelium.distribution.source.LogSource;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.source.StatementFile;
+import io.mycelium.distribution.store.StatementStore;
+import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.host.HostException.Reason;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The host's verified copy of the release log, which only ever grows. Thread-safe. */
+final class FollowedLog implements AutoCloseable {
+  private static final String HEAD_FILE = "head.json";
+  private static final Logger LOG = LoggerFactory.getLogger(ComponentHost.class);
+
+  private final KeyId root;
+  private final HostDirectory directory;
+  private final List<LogSource> sources;
+  private final StatementStore store;
+  private final SerialAction refreshes = new SerialAction(this::readAll);
+
+  /** The length of each source's log when it was last read. */
+  private final Map<LogSource, Long> lengths = new HashMap<>();
+
+  private volatile Runnable onChange = () -> {};
+  private volatile LogReleases releases = LogReleases.NONE;
+  private volatile @Nullable Head head;
+  private volatile List<String> problems = List.of();
+  private volatile boolean closed;
+
+  /** The longest log that was seen. It is remembered even if the log's own files are lost. */
+  private record Head(PublicKeySet firstKey, TreeHead tree, Instant refreshedAt) {
+    static Head of(Map<String, @Nullable Object> json) {
+      return new Head(
+          PublicKeySet.decode(Base64.getDecoder().decode(String.valueOf(json.get("rootKey")))),
+          new TreeHead(
+              Long.parseLong(String.valueOf(json.get("lastIndex"))),
+              Digest.ofHex(String.valueOf(json.get("treeRoot")))),
+          Instant.ofEpochMilli(Long.parseLong(String.valueOf(json.get("refreshedAtMs")))));
+    }
+
+    Map<String, Object> json() {
+      return new TreeMap<>(
+          Map.of(
+              "rootKey",
+              Base64.getEncoder().encodeToString(firstKey.encoded()),
+              "lastIndex",
+              tree.lastIndex(),
+              "treeRoot",
+              tree.root().hex(),
+              "refreshedAtMs",
+              refreshedAt.toEpochMilli()));
+    }
+  }
+
+  FollowedLog(KeyId root, HostDirectory directory, List<LogSource> sources) {
+    this.root = root;
+    this.directory = directory;
+    this.sources = sources;
+    this.store = StatementStore.open(directory.log());
+    store.fetchFrom(this::fetchAgain);
+    directory
+        .read(
+            HEAD_FILE,
+            Head::of,
+            "the host accepts any log of its root, also one from before a revocation")
+        .ifPresent(this::resume);
+  }
+
+  private void resume(Head stored) {
+    if (!stored.firstKey().id().equals(root)) {
+      throw new HostException(
+          Reason.DIRECTORY,
+          "%s follows the log of the root %s, and this host trusts %s: trust that root, or name another directory"
+              .formatted(directory.path(), stored.firstKey().id(), root));
+    }
+    head = stored;
+    store
+        .resume(stored.firstKey(), stored.tree())
+        .ifPresent(resumed -> releases = LogReleases.of(resumed.log()));
+  }
+
+  /** Sets the action that runs when the log has grown, before the refresh ends. */
+  void onChange(Runnable action) {
+    onChange = action;
+  }
+
+  /** The releases as they are known now. */
+  LogReleases releases() {
+    return releases;
+  }
+
+  /** Reads all sources; fails if none of them has the newest log. */
+  CompletableFuture<?> refresh() {
+    return refreshes.request();
+  }
+
+  HostDescription.Log describe() {
+    return new HostDescription.Log(
+        releases.lastIndex(), Optional.ofNullable(head).map(Head::refreshedAt), problems);
+  }
+
+  private void readAll() {
+    List<HostException> failures = new ArrayList<>();
+    for (LogSource source : sources) {
+      try {
+        read(source);
+      } catch (HostException e) {
+        failures.add(e);
+      }
+    }
+    List<String> texts = failures.stream().map(each -> String.valueOf(each.getMessage())).toList();
+    if (!texts.equals(problems) && !closed) {
+      texts.forEach(text -> LOG.warn("the release log was not refreshed: {}", text));
+    }
+    problems = texts;
+    if (failures.size() == sources.size()) {
+      HostException gravest =
+          failures.stream()
+              .filter(each -> each.reason() != Reason.SOURCE)
+              .findFirst()
+              .orElse(failures.getFirst());
+      throw new HostException(gravest.reason(), String.join("; ", texts), gravest);
+    }
+  }
+
+  private void read(LogSource source) {
+    try {
+      if (!source.readIfChanged(file -> extend(source, file))) {
+        requireLength(source, lengths.getOrDefault(source, 0L));
+      }
+    } catch (SourceException e) {
+      throw new HostException(
+          Reason.SOURCE,
+          e.getMessage() + "; check that the source is up, and is the folder that was published to",
+          e);
+    } catch (VerificationException | IllegalArgumentException e) {
+      throw new HostException(
+          Reason.UNTRUSTED,
+          "%s is refused: %s; restore the publisher's file, or upgrade this library if a newer program wrote it"
+              .formatted(source, e.getMessage()),
+          e);
+    }
+    releases.log().ifPresent(this::remember);
+  }
+
+  /** Compares the statements that are known, and verifies the others. */
+  private void extend(LogSource source, StatementFile.Reader file) throws IOException {
+    if (!file.firstKey().id().equals(root)) {
+      throw new HostException(
+          Reason.UNTRUSTED,
+          "%s begins with the key %s, and this host trusts %s: name the publisher's source, or ask the publisher for the id to trust"
+              .formatted(source, file.firstKey().id(), root));
+    }
+    ReleaseLog known = releases.log().orElseGet(() -> ReleaseLog.rootedIn(file.firstKey()));
+    ReleaseLog longer = known;
+    long length = 0;
+    while (file.hasNext()) {
+      SignedStatement statement = file.next();
+      length++;
+      if (length > known.lastIndex()) {
+        longer = longer.replayed(statement, store);
+      } else if (!known.entriesFrom(length, 1).getFirst().isOf(statement.cose())) {
+        throw forked(source, length);
+      }
+    }
+    requireLength(source, length);
+    Head seen = head;
+    if (seen != null && !longer.rootAt(seen.tree().lastIndex()).equals(seen.tree().root())) {
+      throw forked(source, seen.tree().lastIndex());
+    }
+    lengths.put(source, length);
+    if (length > known.lastIndex() || releases.log().isEmpty()) {
+      // A revocation takes effect even if the disk is too full to remember it.
+      releases = LogReleases.of(longer);
+      onChange.run();
+    }
+  }
+
+  private void requireLength(LogSource source, long length) {
+    Head seen = head;
+    long least = Math.max(releases.lastIndex(), seen == null ? 0 : seen.tree().lastIndex());
+    if (length < least) {
+      throw conflict(
+          "%s is older than the log that this host has seen: it has %d statements instead of %d"
+              .formatted(source, length, least));
+    }
+  }
+
+  private HostException forked(LogSource source, long index) {
+    return conflict(
+        "%s has forked from the log that this host has seen, at or before statement %d"
+            .formatted(source, index));
+  }
+
+  private HostException conflict(String what) {
+    return new HostException(
+        Reason.LOG_CONFLICT,
+        "%s; put the publisher's latest file there, or, if the publisher has begun anew, stop the host and delete %s"
+            .formatted(what, directory.path().resolve(HEAD_FILE)));
+  }
+
+  private void remember(ReleaseLog log) {
+    Head now =
+        new Head(log.firstKey(), log.head(), Instant.ofEpochMilli(InstantSource.system().millis()));
+    try {
+      store.force();
+    } catch (IOException e) {
+      throw directory.unwritable(e);
+    }
+    directory.write(HEAD_FILE, now.json());
+    head = now;
+  }
+
+  /** The bytes of a statement that the disk has lost; the store checks them. */
+  private List<byte[]> fetchAgain(long index) {
+    List<byte[]> found = new ArrayList<>();
+    for (LogSource source : sources) {
+      try {
+        source.read(
+            file -> {
+              for (long before = 1; before < index; before++) {
+                var _ = file.next();
+              }
+              found.add(file.next().cose());
+            });
+        return found;
+      } catch (SourceException e) {
+        LOG.warn("statement {} can't be fetched again: {}", index, e.getMessage());
+      }
+    }
+    throw new SourceException("the disk has lost it, and no source has it now");
+  }
+
+  /** Ends the requests, and waits until nothing writes to the directory any more. */
+  @Override
+  public void close() throws IOException {
+    closed = true;
+    sources.forEach(LogSource::close);
+    ComponentHost.awaitEnd(refreshes.ended());
+    store.close();
+  }
+}

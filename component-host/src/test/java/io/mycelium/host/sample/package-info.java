@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.host.sample;
+
+import org.jspecify.annotations.NullMarked;
