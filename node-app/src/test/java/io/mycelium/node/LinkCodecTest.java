@@ -30,10 +30,10 @@ final class LinkCodecTest {
       delimiter = '|',
       textBlock =
           """
-          TASK     | Succeeded.result    | {"@": "Succeeded", "task": "a", "attempt": 1}
-          TASK     | Failed.reason       | {"@": "Failed", "task": "a", "reason": null}
-          INSTANCE | Holding.version     | {"@": "Fetched", "holding": {}}
-          POLICY   | PolicyChecks.checks | {"checks": [{"action": null}]}
+          TASK     | Succeeded.result      | {"@": "Succeeded", "task": "a", "attempt": 1}
+          TASK     | Failed.reason         | {"@": "Failed", "task": "a", "reason": null}
+          INSTANCE | CachedVersion.version | {"@": "Fetched", "holding": {}}
+          POLICY   | PolicyChecks.checks   | {"checks": [{"action": null}]}
           """)
   void request_withoutARequiredValue_isRefused(Recipient to, String field, String json) {
     assertThatThrownBy(() -> read(json, to.request()))

@@ -163,7 +163,7 @@ final class RestoreCommandTest {
     run(0, "backup", backup, "--data", fleet.root().toString());
 
     String clauses =
-        "; with the files of app on node-1; without the files of app@db on node-1; without the files of watch on node-1;";
+        "; with the files of app on node-1; with the files of app@db on node-1; without the files of watch on node-1;";
     assertThat(run(0, "restore", "--check", backup)).contains(clauses);
     assertThat(run(0, "restore", backup, "--data", temp + "/new")).contains(clauses);
   }

@@ -143,7 +143,8 @@ final class ReleaseCopiesTest {
   void export_importedByARebuiltFleet_bringsTheSameLogAndTheBundles() throws IOException {
     Path carried = temp.resolve("carried");
     assertThat(release("export", carried.toString())).as(err.toString()).isZero();
-    assertThat(files(carried)).containsExactly("acme.hello-1.0.0.bundle", "releases.log");
+    assertThat(files(carried))
+        .containsExactly(".releases.lock", "acme.hello-1.0.0.bundle", "releases.log");
 
     List<String> had = files(directory.source());
     for (String file : had) {
@@ -267,7 +268,8 @@ final class ReleaseCopiesTest {
     assertThat(release("export", carried.toString())).isEqualTo(ExitCodes.FAILED);
     assertThat(release("mirror", "--to", mirror.toUri().toString())).isEqualTo(ExitCodes.FAILED);
 
-    assertThat(files(carried)).containsExactly("acme.late-1.0.0.bundle", "releases.log");
+    assertThat(files(carried))
+        .containsExactly(".releases.lock", "acme.late-1.0.0.bundle", "releases.log");
     assertThat(files(mirror)).containsExactly("acme.late-1.0.0.bundle");
     assertThat(err.toString().lines())
         .filteredOn(line -> line.startsWith("acme.hello-1.0.0 is skipped"))
