@@ -80,11 +80,16 @@ final class HostTiers implements AutoCloseable {
   synchronized Tier of(Isolation isolation) {
     return switch (isolation) {
       case LAYER -> layers;
-      case PROCESS -> processes = Objects.requireNonNullElseGet(processes, this::processTier);
-      case WASM ->
-          modules =
-              Objects.requireNonNullElseGet(
-                  modules, () -> new WasmTier(layers, WasmLimits.DEFAULTS, InstantSource.system()));
+      case PROCESS -> {
+        processes = Objects.requireNonNullElseGet(processes, this::processTier);
+        yield processes;
+      }
+      case WASM -> {
+        modules =
+            Objects.requireNonNullElseGet(
+                modules, () -> new WasmTier(layers, WasmLimits.DEFAULTS, InstantSource.system()));
+        yield modules;
+      }
       case PROGRAM -> throw new IllegalArgumentException("a host runs no programs");
     };
   }

@@ -33,7 +33,12 @@ final class Upkeep implements AutoCloseable {
     every(
         times.refresh().toMillis(),
         () -> {
-          var _ = log.refresh().whenComplete((_, _) -> uses.followLog());
+          var _ =
+              log.refresh()
+                  .whenComplete(
+                      (_, _) -> {
+                        var _ = uses.followLog();
+                      });
         });
   }
 
