@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** One state of the release log, in the forms that the rules and the cache ask for. Immutable. */
@@ -57,6 +58,15 @@ final class LogReleases implements Releases {
   Optional<VerifiedManifest> manifest(Wanted wanted) {
     return log.flatMap(known -> known.release(wanted.component(), wanted.version()))
         .map(release -> release.verified());
+  }
+
+  /** Refuses a release that has no bundle for this platform. */
+  @Override
+  public Choice choose(ComponentId component, VersionRange range, Set<Version> held) {
+    Choice choice = Releases.super.choose(component, range, held);
+    return choice instanceof Choice.Take take && !take.release().foreign().isEmpty()
+        ? new Choice.None(take.release().foreign(), true)
+        : choice;
   }
 
   @Override

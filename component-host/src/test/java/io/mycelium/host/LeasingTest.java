@@ -67,6 +67,15 @@ final class LeasingTest extends HostFixture {
   }
 
   @Test
+  void release_forAnotherPlatform_isRefusedWithItsPlatform() throws IOException {
+    publisher.publish("greeter", "1.0.0", "foreign");
+    ComponentHost host = start(builder());
+
+    assertFails(Reason.LOAD_FAILED, () -> greeter(host))
+        .contains("greeter 1.0.0", Publisher.FOREIGN);
+  }
+
+  @Test
   void leases_areCounted_andOnlyTheLastOneUnloads() throws IOException {
     publisher.publish("greeter", "1.0.0");
     ComponentHost host = start(builder().grace(Duration.ZERO));

@@ -5,6 +5,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.BundleWriter;
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.source.ReleaseFolder;
@@ -36,13 +37,15 @@ import java.util.jar.JarOutputStream;
 
 /**
  * Publishes real bundles of {@link Sample} into a folder. Beside the traits that the component
- * reads, it knows {@code automatic}, {@code classpath}, {@code brief}, {@code large} and {@code
- * heavy}.
+ * reads, it knows {@code automatic}, {@code classpath}, {@code brief}, {@code large}, {@code heavy}
+ * and {@code foreign}.
  */
 final class Publisher {
   static final SigningKey KEY = SigningKey.generate(new SecureRandom());
   static final long HEAVY_BYTES = 10 << 20;
   static final int LARGE_BYTES = 300_000;
+  static final String FOREIGN =
+      Platform.HERE.equals("linux-aarch64") ? "linux-x86_64" : "linux-aarch64";
 
   final Path folder;
   private final Path work;
@@ -81,7 +84,7 @@ final class Publisher {
             Sample.class.getName(),
             "sample",
             VersionRange.ANY,
-            Declaration.ANY_PLATFORM,
+            all.contains("foreign") ? FOREIGN : Declaration.ANY_PLATFORM,
             List.of(),
             List.of(service(all.contains("speller") ? Speller.class : Greeter.class)),
             all.contains("spells") ? List.of(service(Speller.class)) : List.of(),
