@@ -160,7 +160,7 @@ final class FollowedLog implements AutoCloseable {
               .formatted(source, e.getMessage()),
           e);
     }
-    releases.log().ifPresent(this::remember);
+    releases.log().ifPresent(log -> remember(log, now()));
   }
 
   /** Compares the statements that are known, and verifies the others. */
@@ -174,31 +174,53 @@ final class FollowedLog implements AutoCloseable {
     ReleaseLog known = releases.log().orElseGet(() -> ReleaseLog.rootedIn(file.firstKey()));
     ReleaseLog longer = known;
     long length = 0;
-    while (file.hasNext()) {
-      SignedStatement statement = file.next();
-      length++;
-      if (length > known.lastIndex()) {
-        longer = longer.replayed(statement, store);
-      } else if (!known.entriesFrom(length, 1).getFirst().isOf(statement.cose())) {
-        throw forked(source, length);
+    try {
+      while (file.hasNext()) {
+        SignedStatement statement = file.next();
+        length++;
+        if (length > known.lastIndex()) {
+          longer = longer.replayed(statement, store);
+        } else if (!known.entriesFrom(length, 1).getFirst().isOf(statement.cose())) {
+          throw forked(source, length);
+        }
       }
+    } catch (IOException | VerificationException e) {
+      // A bad or missing statement must not hide a revocation before it.
+      if (longer.lastIndex() > seenLength()) {
+        accept(source, longer);
+        remember(
+            longer, Optional.ofNullable(head).map(Head::refreshedAt).orElseGet(FollowedLog::now));
+      }
+      throw e;
     }
     requireLength(source, length);
+    if (length > known.lastIndex() || releases.log().isEmpty()) {
+      accept(source, longer);
+    }
+    lengths.put(source, length);
+  }
+
+  /** Puts a log into effect before it is stored, so that a full disk holds back no revocation. */
+  private void accept(LogSource source, ReleaseLog longer) {
     Head seen = head;
     if (seen != null && !longer.rootAt(seen.tree().lastIndex()).equals(seen.tree().root())) {
       throw forked(source, seen.tree().lastIndex());
     }
-    lengths.put(source, length);
-    if (length > known.lastIndex() || releases.log().isEmpty()) {
-      // A revocation takes effect even if the disk is too full to remember it.
-      releases = LogReleases.of(longer);
-      onChange.run();
-    }
+    releases = LogReleases.of(longer);
+    onChange.run();
+  }
+
+  private long seenLength() {
+    Head seen = head;
+    return Math.max(releases.lastIndex(), seen == null ? 0 : seen.tree().lastIndex());
+  }
+
+  private static Instant now() {
+    return Instant.ofEpochMilli(InstantSource.system().millis());
   }
 
   private void requireLength(LogSource source, long length) {
-    Head seen = head;
-    long least = Math.max(releases.lastIndex(), seen == null ? 0 : seen.tree().lastIndex());
+    long least = seenLength();
     if (length < least) {
       throw conflict(
           "%s is older than the log that this host has seen: it has %d statements instead of %d"
@@ -219,9 +241,8 @@ final class FollowedLog implements AutoCloseable {
             .formatted(what, directory.path().resolve(HEAD_FILE)));
   }
 
-  private void remember(ReleaseLog log) {
-    Head now =
-        new Head(log.firstKey(), log.head(), Instant.ofEpochMilli(InstantSource.system().millis()));
+  private void remember(ReleaseLog log, Instant refreshedAt) {
+    Head now = new Head(log.firstKey(), log.head(), refreshedAt);
     try {
       store.force();
     } catch (IOException e) {

@@ -70,6 +70,23 @@ final class SourcesTest extends HostFixture {
   }
 
   @Test
+  void revocation_beforeABadStatement_takesEffect_andIsRemembered() throws IOException {
+    byte[] older = Files.readAllBytes(publisher.log());
+    try (ComponentHost host = builder().start()) {
+      publisher.revoke("greeter", "1.0.0");
+      publisher.publish("greeter", "1.1.0");
+      var _ = damage(publisher.log());
+
+      assertFails(Reason.UNTRUSTED, host::refresh).contains("statement 4");
+      assertFails(Reason.WITHDRAWN, () -> greeter(host));
+    }
+
+    Files.write(publisher.log(), older);
+    ComponentHost host = start(builder());
+    assertFails(Reason.WITHDRAWN, () -> greeter(host));
+  }
+
+  @Test
   void log_ofAnUnknownSigner_isRefusedAtTheStart() throws IOException {
     SigningKey key = SigningKey.generate(new SecureRandom());
     Publisher stranger = new Publisher(home.resolve("stranger"), key);
