@@ -120,7 +120,7 @@ public final class ComponentHost implements AutoCloseable {
       ComponentHost host = new ComponentHost(settings, listeners, opened);
       host.readFirstLog();
       return host;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       closeAll(opened);
       throw e;
     }

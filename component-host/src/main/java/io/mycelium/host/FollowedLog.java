@@ -1,7 +1,9 @@
 package io.mycelium.host;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.release.TreeHead;
 import io.mycelium.distribution.source.LogSource;
@@ -13,6 +15,7 @@ import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.host.HostException.Reason;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -20,6 +23,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -144,6 +148,7 @@ final class FollowedLog implements AutoCloseable {
   }
 
   private void read(LogSource source) {
+    Head before = head;
     try {
       if (!source.readIfChanged(file -> extend(source, file))) {
         requireLength(source, lengths.getOrDefault(source, 0L));
@@ -160,7 +165,9 @@ final class FollowedLog implements AutoCloseable {
               .formatted(source, e.getMessage()),
           e);
     }
-    releases.log().ifPresent(log -> remember(log, now()));
+    if (Objects.equals(head, before)) {
+      releases.log().ifPresent(log -> remember(log, now()));
+    }
   }
 
   /** Compares the statements that are known, and verifies the others. */
@@ -187,27 +194,49 @@ final class FollowedLog implements AutoCloseable {
     } catch (IOException | VerificationException e) {
       // A bad or missing statement must not hide a revocation before it.
       if (longer.lastIndex() > seenLength()) {
-        accept(source, longer);
-        remember(
-            longer, Optional.ofNullable(head).map(Head::refreshedAt).orElseGet(FollowedLog::now));
+        accept(
+            source,
+            longer,
+            Optional.ofNullable(head).map(Head::refreshedAt).orElseGet(FollowedLog::now));
       }
       throw e;
     }
     requireLength(source, length);
     if (length > known.lastIndex() || releases.log().isEmpty()) {
-      accept(source, longer);
+      accept(source, longer, now());
     }
     lengths.put(source, length);
   }
 
-  /** Puts a log into effect before it is stored, so that a full disk holds back no revocation. */
-  private void accept(LogSource source, ReleaseLog longer) {
+  /** Stores a log, and puts it into effect even if that fails. */
+  private void accept(LogSource source, ReleaseLog longer, Instant refreshedAt) {
     Head seen = head;
     if (seen != null && !longer.rootAt(seen.tree().lastIndex()).equals(seen.tree().root())) {
       throw forked(source, seen.tree().lastIndex());
     }
-    releases = LogReleases.of(longer);
-    onChange.run();
+    try {
+      remember(longer, refreshedAt);
+    } catch (HostException e) {
+      if (longer.entriesFrom(releases.lastIndex() + 1).stream()
+          .flatMap(entry -> entry.other().stream())
+          .anyMatch(ReleaseStatement::withdrawsReleases)) {
+        discardStoredLog();
+      }
+      throw e;
+    } finally {
+      releases = LogReleases.of(longer);
+      onChange.run();
+    }
+  }
+
+  /** The next start must not run from a log that lacks a revocation. Deleting needs no space. */
+  private void discardStoredLog() {
+    try {
+      Files.deleteIfExists(directory.log().resolve(StatementStore.INDEX));
+    } catch (IOException e) {
+      LOG.warn(
+          "a withdrawal is not stored, so start this host only with its sources: {}", e.toString());
+    }
   }
 
   private long seenLength() {
@@ -252,8 +281,9 @@ final class FollowedLog implements AutoCloseable {
     head = now;
   }
 
-  /** The bytes of a statement that the disk has lost; the store checks them. */
+  /** The bytes of a statement that the disk has lost, from the first source that has the same. */
   private List<byte[]> fetchAgain(long index) {
+    LogEntry entry = releases.log().orElseThrow().entriesFrom(index, 1).getFirst();
     List<byte[]> found = new ArrayList<>();
     for (LogSource source : sources) {
       try {
@@ -264,8 +294,10 @@ final class FollowedLog implements AutoCloseable {
               }
               found.add(file.next().cose());
             });
-        return found;
-      } catch (SourceException e) {
+        if (entry.isOf(found.getLast())) {
+          return List.of(found.getLast());
+        }
+      } catch (SourceException | VerificationException e) {
         LOG.warn("statement {} can't be fetched again: {}", index, e.getMessage());
       }
     }

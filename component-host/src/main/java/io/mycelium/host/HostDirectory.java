@@ -9,14 +9,16 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.host.HostException.Reason;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +28,12 @@ final class HostDirectory implements AutoCloseable {
   private static final String FORMAT_FILE = "format";
   private static final String FORMAT = "mycelium-host 1";
 
-  /** A refused attempt to lock a file would drop the lock that another host in this JVM has. */
-  private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
-
   private final Path path;
+  private final FileChannel guard;
 
-  private HostDirectory(Path path) {
+  private HostDirectory(Path path, FileChannel guard) {
     this.path = path;
+    this.guard = guard;
   }
 
   /** Opens or makes the directory. Its cache holds the lock against other processes. */
@@ -40,16 +41,37 @@ final class HostDirectory implements AutoCloseable {
     try {
       Path path = Files.createDirectories(given).toRealPath();
       checkFormat(path);
-      if (!OPEN.add(path)) {
-        throw inUse(path);
-      }
-      return new HostDirectory(path);
+      return new HostDirectory(path, guard(path));
     } catch (IOException e) {
       throw new HostException(
           Reason.DIRECTORY,
           "%s can't be used: %s; name a directory that this user can write".formatted(given, e),
           e);
     }
+  }
+
+  /**
+   * Keeps the other hosts of this JVM, in any class loader, away from the cache's lock: closing the
+   * file after a refusal would drop that lock for the whole process.
+   */
+  private static FileChannel guard(Path path) throws IOException {
+    FileChannel file =
+        FileChannel.open(
+            path.resolve("guard"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    boolean isLocked = false;
+    try {
+      isLocked = file.tryLock() != null;
+    } catch (OverlappingFileLockException inThisJvm) {
+      throw inUse(path);
+    } finally {
+      if (!isLocked) {
+        file.close();
+      }
+    }
+    if (!isLocked) {
+      throw inUse(path);
+    }
+    return file;
   }
 
   static HostException inUse(Path path) {
@@ -146,7 +168,7 @@ final class HostDirectory implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    OPEN.remove(path);
+  public void close() throws IOException {
+    guard.close();
   }
 }

@@ -12,6 +12,8 @@ import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +65,14 @@ final class GuestTest extends HostFixture {
             .map(type -> home(type).toString())
             .collect(Collectors.joining(File.pathSeparator)),
         Application.class.getName());
+  }
+
+  private static URLClassLoader secondCopy() throws IOException {
+    List<URL> path = new ArrayList<>(List.of(home(Application.class).toUri().toURL()));
+    for (Class<?> library : LIBRARIES) {
+      path.add(home(library).toUri().toURL());
+    }
+    return new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   private Process launch(List<String> program, URI source, String... isolated) throws IOException {
@@ -168,10 +178,19 @@ final class GuestTest extends HostFixture {
   }
 
   @Test
-  void secondHost_isRefusedTheSameDirectory_andWorksInItsOwn() throws IOException {
+  void secondHost_isRefusedTheSameDirectory_andWorksInItsOwn() throws Exception {
     Greeter first = greeter(start(builder())).service();
 
     assertFails(Reason.DIRECTORY, builder()::start).contains("another host", "its own directory");
+    try (URLClassLoader copy = secondCopy()) {
+      var main = copy.loadClass(Application.class.getName()).getMethod("main", String[].class);
+      String[] arguments = {
+        Publisher.KEY.id().hex(), publisher.folder.toUri().toString(), directory.toString()
+      };
+      assertThatThrownBy(() -> main.invoke(null, (Object) arguments))
+          .cause()
+          .hasMessageContaining("another host");
+    }
     assertThat(output(launch(onClassPath(), publisher.folder.toUri())).getFirst())
         .contains("another host");
 

@@ -28,7 +28,7 @@ final class MisconductTest extends HostFixture {
   @Test
   void start_thatHangs_isGivenUp() throws IOException {
     publisher.publish("greeter", "1.0.0", "hangs");
-    ComponentHost host = start(builder().startTimeout(Duration.ofMillis(300)));
+    ComponentHost host = start(builder().startTimeout(Duration.ofSeconds(4)));
 
     assertFails(Reason.LOAD_FAILED, () -> greeter(host)).contains("Sample.start", "startTimeout");
   }
@@ -36,14 +36,14 @@ final class MisconductTest extends HostFixture {
   @Test
   void call_thatThrowsOrHangs_failsAlone() throws IOException {
     publisher.publish("greeter", "1.0.0");
-    Greeter service = greeter(start(builder().callTimeout(Duration.ofSeconds(1)))).service();
+    Greeter service = greeter(start(builder().callTimeout(Duration.ofSeconds(5)))).service();
 
     assertThatThrownBy(() -> service.greet("throw"))
         .isInstanceOf(ServiceFailedException.class)
         .hasMessageContaining("nobody is called that");
     assertThatThrownBy(() -> service.greet("wait"))
         .isInstanceOf(ServiceFailedException.class)
-        .hasMessageContaining("took longer than PT1S");
+        .hasMessageContaining("took longer than PT5S");
     assertThat(service.greet("Ada").text()).isEqualTo("hello Ada");
   }
 

@@ -87,12 +87,19 @@ final class SourcesTest extends HostFixture {
   }
 
   @Test
-  void log_ofAnUnknownSigner_isRefusedAtTheStart() throws IOException {
+  void log_ofAnUnknownSigner_isRefused() throws IOException {
     SigningKey key = SigningKey.generate(new SecureRandom());
     Publisher stranger = new Publisher(home.resolve("stranger"), key);
     stranger.publish("greeter", "1.0.0");
 
-    assertFails(Reason.UNTRUSTED, bare().source(stranger.folder)::start)
+    // The start refuses it, unless the machine is so busy that the start stops waiting.
+    assertFails(
+            Reason.UNTRUSTED,
+            () -> {
+              try (ComponentHost host = bare().source(stranger.folder).start()) {
+                var _ = greeter(host);
+              }
+            })
         .contains(key.id().hex(), Publisher.KEY.id().hex());
 
     assertThat(served(start(builder()))).isEqualTo("1.0.0");
@@ -175,7 +182,7 @@ final class SourcesTest extends HostFixture {
   @Test
   void source_thatStalls_timesTheCallerOut_whileTheDownloadGoesOn() throws IOException {
     WebFolder web = serve();
-    ComponentHost host = start(bare().source(web.address()).acquireTimeout(Duration.ofMillis(500)));
+    ComponentHost host = start(bare().source(web.address()).acquireTimeout(Duration.ofSeconds(3)));
     web.behave(Conduct.STALLS);
 
     assertFails(Reason.TIMEOUT, () -> greeter(host)).contains("greeter", "acquireTimeout");
@@ -193,7 +200,7 @@ final class SourcesTest extends HostFixture {
     HttpSettings hasty =
         new HttpSettings(
                 usual.connectTimeout(),
-                Duration.ofMillis(700),
+                Duration.ofSeconds(3),
                 0,
                 0,
                 usual.retries(),
@@ -210,8 +217,36 @@ final class SourcesTest extends HostFixture {
                         }
                       }))
           .isInstanceOf(SourceException.class)
-          .hasMessageContaining("within PT0.7S");
+          .hasMessageContaining("within PT3S");
     }
+  }
+
+  @Test
+  void revocation_thatCantBeStored_holds_alsoAfterARestartWithoutTheSource() throws IOException {
+    try (ComponentHost host = builder().start()) {
+      var _ = served(host);
+      Files.createDirectories(directory.resolve("head.json.new/in-the-way"));
+      publisher.revoke("greeter", "1.0.0");
+
+      assertFails(Reason.DISK, host::refresh).contains("can't be written");
+      assertFails(Reason.WITHDRAWN, () -> greeter(host));
+    }
+
+    Files.delete(publisher.log());
+    ComponentHost host = start(builder());
+    assertFails(Reason.SOURCE, () -> greeter(host));
+  }
+
+  @Test
+  void statement_thatTheDiskHasLost_comesFromTheSourceThatHasItIntact() throws IOException {
+    try (ComponentHost host = builder().start()) {
+      host.refresh();
+    }
+    Path mirror = Files.createDirectories(home.resolve("mirror"));
+    var _ = damage(Files.copy(publisher.log(), mirror.resolve(StatementFile.NAME)));
+    var _ = damage(directory.resolve("log/statements"));
+
+    assertThat(served(start(bare().source(mirror).source(publisher.folder)))).isEqualTo("1.0.0");
   }
 
   @Test

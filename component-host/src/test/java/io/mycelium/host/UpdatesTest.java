@@ -175,14 +175,23 @@ final class UpdatesTest extends HostFixture {
   }
 
   @Test
-  void yank_withoutAReplacement_refusesNewLeases_andEndsOpenOnesAtTheDeadline() throws IOException {
-    ComponentHost host = start(builder().drainDeadline(Duration.ofSeconds(2)));
+  void yank_withoutAReplacement_refusesNewLeases_andServesOpenOnes() throws IOException {
+    ComponentHost host = start(builder());
     Greeter service = greeter(host).service();
     publisher.yank("greeter", "1.0.0");
     host.refresh();
 
     assertThat(service.greet("Ada").version()).isEqualTo("1.0.0");
     assertFails(Reason.WITHDRAWN, () -> greeter(host)).contains("greeter 1.0.0", "yanked", "a bug");
+  }
+
+  @Test
+  void yank_withoutAReplacement_endsOpenLeasesAtTheDeadline() throws IOException {
+    ComponentHost host = start(builder().drainDeadline(Duration.ofMillis(100)));
+    Greeter service = greeter(host).service();
+    publisher.yank("greeter", "1.0.0");
+    host.refresh();
+
     awaitEvent("slot-unloaded", "greeter 1.0.0");
     assertFails(Reason.WITHDRAWN, () -> service.greet("Ada"));
   }
