@@ -197,6 +197,10 @@ public final class ComponentBackup implements Closeable {
   }
 
   private void collectVolumes(Instance instance, Path volumes, Path state) throws IOException {
+    if (Files.exists(archive(instance)) && list(volumes).isEmpty()) {
+      // The archive of a restore still waits, and will take the place of this empty folder.
+      return;
+    }
     try {
       if (VolumeArchives.pack(volumes, archive(instance))) {
         return;

@@ -98,9 +98,9 @@ final class VolumeArchives {
     return entry;
   }
 
-  /** Creates the folder, whole or not at all. One that the operator has put there stays. */
+  /** Creates the folder, whole or not at all. One that the operator has filled stays. */
   static void unpack(Path archive, Path folder) throws IOException {
-    if (Files.exists(folder)) {
+    if (!ComponentArchives.list(folder).isEmpty()) {
       return;
     }
     Path draft = folder.resolveSibling(DRAFT).normalize();

@@ -182,6 +182,20 @@ final class ComponentBackupTest {
   }
 
   @Test
+  void volumesOfAnImage_comeBack_inPlaceOfAnEmptyFolder() throws Exception {
+    FleetDirectory fleet = fleetWithAVolume();
+    JournalServer.start(fleet.journal(), 0).close();
+    FleetDirectory first = restore(fleet, "first");
+    Files.createDirectories(first.node("node-1").resolve("data/app@db"));
+    FleetDirectory second = restore(first, "second");
+
+    for (FleetDirectory restored : List.of(first, second)) {
+      ComponentArchives.handOver(restored);
+      assertThat(restored.node("node-1").resolve("data/app@db/data/rows")).hasContent("saved");
+    }
+  }
+
+  @Test
   void volumesOfAnImage_thatKeepChanging_failTheBackup_unlessTheProgramOffersOne()
       throws Exception {
     FleetDirectory fleet = fleetWithAVolume();
