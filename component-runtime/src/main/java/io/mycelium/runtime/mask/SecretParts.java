@@ -2,6 +2,7 @@ package io.mycelium.runtime.mask;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -23,6 +24,12 @@ final class SecretParts {
               "(?s)^\\s*+(?:(?:export|-)\\s++)?([\\w.-]++)\\s*+(?:=|:\\s)\\s*+['\"]?+(.*?)['\"]?(?:\\s+#.*)?$"),
           Pattern.compile("([\\w.-]{0,64}+)\"\\s*+:\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\""));
 
+  /** The name of a list in YAML, and an item of it that is one word. */
+  private static final Pattern HEADING = Pattern.compile("\\s*+([\\w.-]++):\\s*+");
+
+  private static final Pattern ITEM =
+      Pattern.compile("^\\s*+-\\s++['\"]?+([^\\s=]*?[^\\s=:])['\"]?\\s*+$");
+
   private static final Pattern PASSWORD = Pattern.compile("://[^/:@\\s]*+:([^/\\s]+)@");
 
   /** The path of an address with a word that is long enough for a token. */
@@ -34,7 +41,8 @@ final class SecretParts {
    * without a string.
    */
   private static final Pattern STRUCTURE =
-      Pattern.compile("\\s*+([#;\\[].*|- .*|-----.*|.*[:{\\[]|\\W*|\"[^\"]*\"\\s*:[^\"]*)\\s*");
+      Pattern.compile(
+          "\\s*+([#;].*\\s.*|\\[.*]|- .*|-----.*|.*[:{\\[]|\\W*|\"[^\"]*\"\\s*:[^\"]*)\\s*");
 
   /** Wider than the names of {@link Credentials}, since the whole file is known to be secret. */
   private static final Pattern SECRET_NAME =
@@ -43,7 +51,7 @@ final class SecretParts {
 
   /** The names of values that may look generated, and give no access. */
   private static final Pattern PUBLIC_NAME =
-      Pattern.compile("(?i).*(host|server|user|name|email|region|bucket|database|model|version)");
+      Pattern.compile("(?i).*(host|server|user|name|email|region|bucket|database|model|version)s?");
 
   private static final Pattern PERCENT = Pattern.compile("%(\\p{XDigit}{2})");
 
@@ -53,34 +61,45 @@ final class SecretParts {
 
   /** The longer values within a line. */
   static Stream<String> of(String line) {
-    return texts(parts(line));
+    return texts(parts("", line));
   }
 
   /** The lines and values of a secret that may give access. A single line always does. */
   static Stream<String> credentials(String secret) {
     List<String> lines = secret.strip().lines().toList();
-    return lines.stream()
-        .flatMap(
-            line ->
-                Stream.concat(
-                    lines.size() > 1 && isHarmless(line) ? Stream.empty() : Stream.of(line),
-                    texts(parts(line).filter(Part::isCredential))));
+    List<String> found = new ArrayList<>();
+    String list = "";
+    for (String line : lines) {
+      Matcher heading = HEADING.matcher(line);
+      if (heading.matches()) {
+        list = heading.group(1);
+      }
+      if (lines.size() == 1 || !isHarmless(list, line)) {
+        found.add(line);
+      }
+      texts(parts(list, line).filter(Part::isCredential)).forEach(found::add);
+    }
+    return found.stream();
   }
 
-  private static boolean isHarmless(String line) {
-    if (parts(line).anyMatch(Part::isCredential)) {
+  private static boolean isHarmless(String list, String line) {
+    if (parts(list, line).anyMatch(Part::isCredential)) {
       return false;
     }
     // Padded Base64 reads like a setting without a value.
-    return parts(line).anyMatch(part -> !part.text().matches("=*"))
+    return parts(list, line).anyMatch(part -> !part.text().matches("=*"))
         || (!Credentials.looksGenerated(line)
             && (line.strip().length() < MIN_PART_BYTES
                 || STRUCTURE.matcher(line).matches()
                 || line.matches("[A-Z_]+=")));
   }
 
-  private static Stream<Part> parts(String line) {
+  /** {@code list} is the name by which the line is judged if it is an item. */
+  private static Stream<Part> parts(String list, String line) {
     return Stream.of(
+            ITEM.matcher(line)
+                .results()
+                .map(item -> new Part(item.group(1), isCredential(list, item.group(1)))),
             SETTINGS.stream()
                 .flatMap(pattern -> pattern.matcher(line).results())
                 .map(is -> new Part(is.group(2), isCredential(is.group(1), is.group(2)))),

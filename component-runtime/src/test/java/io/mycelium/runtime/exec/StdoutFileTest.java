@@ -45,6 +45,8 @@ final class StdoutFileTest {
                 JSON,
                 "NAME=whole",
                 "packages:\n  - guest-agent\nrun: |\n  done",
+                "passwords:\n  - listed-word\nhosts:\n  - listed-host",
+                "#hashed-word!\n[bracketed-word\n[production]",
                 "first phrase\nsecond phrase",
                 "b25lIGtleQ==\nbWFkZXVwMQ==")
             .map(value -> value.getBytes(UTF_8))
@@ -66,6 +68,8 @@ final class StdoutFileTest {
         "https://api.example/v1/notifications",
         "service_account",
         "my-guest-agent is done",
+        "listed-host",
+        "[production]",
         "https://login.example/token"
       })
   void ordinaryValue_ofASecretFile_mayBeInAResult(String printed) throws IOException {
@@ -84,6 +88,9 @@ final class StdoutFileTest {
         "madeupmadeup",
         "NAME=whole",
         "second phrase",
+        "listed-word",
+        "#hashed-word!",
+        "[bracketed-word",
         "bWFkZXVwMQ=="
       })
   void credential_mayNot(String printed) throws IOException {
