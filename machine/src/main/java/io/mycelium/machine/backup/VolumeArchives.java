@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.Deflater;
@@ -38,6 +39,9 @@ final class VolumeArchives {
   private static final int TRIES = 5;
   private static final String LINK = "link";
 
+  /** A copy leaves this much of the disk to the journal. */
+  private static final long RESERVE_BYTES = 256L << 20;
+
   /** No component has this name. */
   private static final String DRAFT = "@restored";
 
@@ -53,6 +57,7 @@ final class VolumeArchives {
   static boolean pack(Path folder, Path archive) throws IOException {
     for (int tries = 0; tries < TRIES; tries++) {
       try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
+        requireRoom(folder, archive);
         long first = write(folder, out);
         if (first == write(folder, OutputStream.nullOutputStream())) {
           return true;
@@ -62,6 +67,18 @@ final class VolumeArchives {
       }
     }
     return false;
+  }
+
+  private static void requireRoom(Path folder, Path archive) throws IOException {
+    AtomicLong neededBytes = new AtomicLong(RESERVE_BYTES);
+    new DataFolder(folder, ".")
+        .walk((_, _, _, attributes) -> neededBytes.addAndGet(attributes.size()));
+    long freeBytes = Files.getFileStore(archive).getUsableSpace();
+    if (neededBytes.get() > freeBytes) {
+      throw new IOException(
+          "that needs %d MiB of free space on the fleet directory's disk, which has %d MiB"
+              .formatted(neededBytes.get() >> 20, freeBytes >> 20));
+    }
   }
 
   /** Returns the archive's checksum. Times alone would miss the writes to a mapped file. */

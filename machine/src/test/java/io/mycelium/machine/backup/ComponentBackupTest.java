@@ -8,6 +8,7 @@ import io.mycelium.machine.backup.ComponentBackup.Instance;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -215,6 +216,23 @@ final class ComponentBackupTest {
     } finally {
       writing.set(false);
       resident.join();
+    }
+  }
+
+  @Test
+  void volumesOfAnImage_thatWouldFillTheDisk_failTheBackupBeforeTheCopy() throws Exception {
+    FleetDirectory fleet = fleetWithAVolume();
+    Path sparse = fleet.node("node-1").resolve("data/app@db/data/sparse");
+    try (RandomAccessFile file = new RandomAccessFile(sparse.toFile(), "rw")) {
+      file.setLength(Files.getFileStore(temp).getTotalSpace());
+    }
+
+    try (ComponentBackup components = new ComponentBackup(fleet)) {
+      assertThat(components.collect(new FakeNodes(fleet)))
+          .singleElement()
+          .asString()
+          .contains("app@db", "MiB of free space");
+      assertThat(components.hasAll()).isFalse();
     }
   }
 
