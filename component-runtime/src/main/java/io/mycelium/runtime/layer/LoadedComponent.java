@@ -101,14 +101,15 @@ public final class LoadedComponent implements LoadedSlot {
         handle.close();
       }
     }
-    var _ =
+    // INVARIANT: whoever sees the result finds the attempt's place in the slot free again.
+    return RunningTask.of(
         run.result()
             .whenComplete(
-                (ended, never) -> {
+                (_, _) -> {
                   running.remove(run);
                   handle.close();
-                });
-    return run;
+                }),
+        run::cancel);
   }
 
   @Override
