@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.Component;
 import io.mycelium.api.Version;
+import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.AccessFlags;
@@ -40,6 +41,17 @@ class ApiAdditionsTest {
             "additions to the released component API %s: raise its last number, as docs/internals/compatibility.md says",
             Component.API_VERSION)
         .isEmpty();
+  }
+
+  /** Maven keeps the first jar that it has seen of a version, and each release has other jars. */
+  @Test
+  void apiVersion_ofALaterProgram_isNew() throws IOException {
+    Path release = Samples.last();
+    try (FileSystem jar = FileSystems.newFileSystem(release.resolve("api/component-api.jar"))) {
+      assertThat(Component.API_VERSION.equals(versionOf(jar)))
+          .as("whether the API has the version of %s; raise both or neither", release.getFileName())
+          .isEqualTo(release.endsWith(ProgramVersion.CURRENT.toString()));
+    }
   }
 
   private static Version versionOf(FileSystem jar) throws IOException {

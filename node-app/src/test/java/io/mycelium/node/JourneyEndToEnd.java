@@ -110,7 +110,7 @@ final class JourneyEndToEnd {
   private void install() throws IOException, InterruptedException {
     run(
         """
-        JAVA_HOME='%s' MYCELIUM_SKIP_BUILD=1 "$CHECKOUT/mycelium" package
+        JAVA_HOME='%s' MYCELIUM_SKIP_BUILD=1 "$CHECKOUT/mycelium" package --no-javadoc
         for name in mycelium components worker; do tar -xzf "$CHECKOUT/build/$name-$VERSION.tar.gz"; done
         mycelium up --advertise "$ADDRESS" --detach
         mycelium join-token create --worker >token

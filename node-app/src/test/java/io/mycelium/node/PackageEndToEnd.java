@@ -48,6 +48,7 @@ final class PackageEndToEnd {
     assertThat(shell.done(List.of(Program.HOME.resolve("mycelium").toString(), "package")))
         .contains(CORE.getFileName().toString(), COMPONENTS.getFileName().toString())
         .contains(WORKER.getFileName().toString())
+        .contains("maven-repository-" + ProgramVersion.CURRENT + ".tar.gz")
         .contains("mycelium-components_" + ProgramVersion.CURRENT + "_all.deb");
   }
 

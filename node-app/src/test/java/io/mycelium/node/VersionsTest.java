@@ -27,9 +27,11 @@ class VersionsTest {
           docker/compose.yaml,             MYCELIUM_IMAGE:-mycelium:
           docker/helm/mycelium/Chart.yaml, \\nversion:\\s
           docker/helm/mycelium/Chart.yaml, appVersion:\\s
+          docs/authors/maven.md,           (?:mycelium-|repository-|<version>|(?:bom|host|fleet-api)`\\s.\\s)
+          docs/authors/tutorial.md,        repository-
           docs/operating/cluster.md,       (?:mycelium|components|driver)-
           docs/operating/deploy.md,        (?:mycelium|components|driver)[-:]
-          docs/operating/install.md,       (?:mycelium|components|driver|worker)[-_]
+          docs/operating/install.md,       (?:mycelium|components|driver|worker|repository)[-_]
           """)
   void programVersion_isThatOf(String file, String before) throws IOException {
     assertNames(file, before, ProgramVersion.CURRENT.toString());
@@ -44,6 +46,7 @@ class VersionsTest {
           component-kit/pom.xml,   </parent>\\s*<artifactId>component-kit</artifactId>\\s*<version>
           multi-jvm-tests/pom.xml, </parent>\\s*<artifactId>multi-jvm-tests</artifactId>\\s*<version>
           multi-jvm-tests/src/test/projects/pom.xml, <artifactId>component-(?:api|kit)</artifactId>\\s*<version>
+          docs/authors/maven.md,   (?:component-api|kit|tests)`\\s.\\s
           components/template/pom.xml, <artifactId>component-(?:api|kit)</artifactId>\\s*<version>
           """)
   void apiVersion_isThatOf(String file, String before) throws IOException {

@@ -127,7 +127,7 @@ public final class MavenBuild {
         String plain = line.replaceAll("\u001b\\[[0-9;]*m", "");
         if (KIT_MISSING.matcher(plain).find()) {
           remedy =
-              ". Maven lacks Mycelium's own jars: run 'mvn -DskipTests -pl component-kit -am install' in a checkout of Mycelium";
+              ". Maven lacks Mycelium's own jars: run 'tar -xzf maven-repository-VERSION.tar.gz -C ~/.m2/repository --strip-components=2' with the archive of Mycelium's release, or that of './mycelium package'";
         } else if (remedy.isEmpty() && plain.contains("Could not resolve dependencies")) {
           remedy = siblingRemedy();
         }

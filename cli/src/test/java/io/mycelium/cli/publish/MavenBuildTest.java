@@ -35,7 +35,7 @@ final class MavenBuildTest {
     Throwable refusal = catchThrowable(() -> new MavenBuild(module, List.of(), _ -> {}).run());
 
     assertThat(refusal).hasMessageContaining("nothing was published");
-    assertThat(String.valueOf(refusal.getMessage()).contains("-pl component-kit -am install"))
+    assertThat(String.valueOf(refusal.getMessage()).contains("tar -xzf maven-repository-"))
         .isEqualTo(advised);
   }
 

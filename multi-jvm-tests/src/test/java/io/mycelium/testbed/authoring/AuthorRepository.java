@@ -1,47 +1,38 @@
 package io.mycelium.testbed.authoring;
 
-import io.mycelium.fleet.operator.ProgramVersion;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.testbed.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A local repository of Maven as an author has it after {@code mvn install} in this project: that
- * of whoever runs the test, by links, and in it the artifacts that this build has packaged.
+ * A local repository of Maven as an author has it who has unpacked Mycelium's repository into it:
+ * that of whoever runs the test, by links, and in it the artifacts that this build has packaged.
  *
  * @param folder where it is
  */
 record AuthorRepository(Path folder) {
-  private static final String GROUP = "mycelium";
-  private static final Pattern OWN_VERSION =
-      Pattern.compile("</parent>\\s*<artifactId>[^<]+</artifactId>\\s*<version>([^<]+)");
-  private static final List<String> MODULES =
-      List.of("component-api", "distribution", "component-runtime", "component-kit");
+  static AuthorRepository create(Path folder, Path project) throws Exception {
+    linkOtherGroups(folder);
+    Shell.Ended packaged =
+        new Shell(project, folder, folder)
+            .run("scripts/package-repository '%s' --no-javadoc".formatted(folder));
+    assertThat(packaged.code()).as(packaged.output()).isZero();
+    return new AuthorRepository(folder);
+  }
 
-  static AuthorRepository create(Path folder, Path project) throws IOException {
+  /** Fills the folder with links to all that the user's repository has, except Mycelium's jars. */
+  static void linkOtherGroups(Path folder) throws IOException {
     // Surefire says where Maven has its repository.
     Path own =
         Path.of(
             System.getProperty(
                 "localRepository", System.getProperty("user.home") + "/.m2/repository"));
     link(own, folder, "io");
-    link(own.resolve("io"), folder.resolve("io"), GROUP);
-    AuthorRepository repository = new AuthorRepository(folder);
-    String program = ProgramVersion.CURRENT.toString();
-    repository.add("mycelium", program, "pom", project.resolve("pom.xml"));
-    for (String module : MODULES) {
-      Path home = project.resolve(module);
-      Matcher declared = OWN_VERSION.matcher(Files.readString(home.resolve("pom.xml")));
-      String version = declared.find() ? declared.group(1) : program;
-      repository.add(module, version, "pom", home.resolve("pom.xml"));
-      repository.add(
-          module, version, "jar", home.resolve("target/%s-%s.jar".formatted(module, version)));
-    }
-    return repository;
+    link(own.resolve("io"), folder.resolve("io"), "mycelium");
   }
 
   private static void link(Path from, Path to, String except) throws IOException {
@@ -54,11 +45,5 @@ record AuthorRepository(Path folder) {
         }
       }
     }
-  }
-
-  private void add(String artifact, String version, String type, Path file) throws IOException {
-    Path target = folder.resolve("io").resolve(GROUP).resolve(artifact).resolve(version);
-    Files.createDirectories(target);
-    Files.copy(file, target.resolve("%s-%s.%s".formatted(artifact, version, type)));
   }
 }

@@ -33,7 +33,7 @@ final class TutorialEndToEnd {
   private Shell shell = new Shell(work, work, work);
 
   @BeforeEach
-  void folder() throws IOException {
+  void folder() throws Exception {
     Path base =
         Path.of(
             System.getProperty("mycelium.testbed.folder", System.getProperty("java.io.tmpdir")));
@@ -86,7 +86,7 @@ final class TutorialEndToEnd {
         assertThat(Tutorial.missing(block.text(), output)).as("%s: %s", where, output).isEmpty();
       } else if (block.argument().equals("install")) {
         // The artifacts of this build are in the repository of the test already.
-        assertThat(block.text()).contains("mvn", "component-kit", "install");
+        assertThat(block.text()).contains("tar -xzf maven-repository-", "~/.m2/repository");
       } else {
         Shell.Ended ended = shell.run(block.text());
         output = ended.output();
