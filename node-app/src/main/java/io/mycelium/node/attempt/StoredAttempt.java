@@ -1,5 +1,6 @@
 package io.mycelium.node.attempt;
 
+import java.util.concurrent.Executor;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.ListedFiles;
@@ -31,13 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt between its runner and its slot. {@link #start} has its steps: it stages the inputs,
- * runs in the slot, and stores the outputs and the log.
+ * Wraps an attempt with the handling of its files. {@link #start} stages the inputs,
+ * runs the attempt in its slot, and stores the outputs and the log.
  */
 final class StoredAttempt implements RunningTask {
   private static final Logger LOG = LoggerFactory.getLogger(StoredAttempt.class);
 
   static final String INPUTS_UNAVAILABLE = "inputs-unavailable";
+  private static final String OUTPUTS_NOT_STORED = "outputs-not-stored";
 
   /** An outcome waits no longer for its log, which {@link LateLogs} then records. */
   private static final Duration LOG_LIMIT = Duration.ofSeconds(5);
@@ -45,6 +47,8 @@ final class StoredAttempt implements RunningTask {
   /** Inherits nothing, because the caller may be a component's thread with its class loader. */
   private static final ThreadFactory THREADS =
       Thread.ofVirtual().name("attempt-files").inheritInheritableThreadLocals(false).factory();
+
+  private static final Executor OWN_THREAD = step -> THREADS.newThread(step).start();
 
   /** How an attempt gets its input files. */
   enum Inputs {
@@ -110,15 +114,16 @@ final class StoredAttempt implements RunningTask {
             .thenCompose(_ -> stage())
             .thenCompose(
                 end -> end.map(CompletableFuture::completedFuture).orElseGet(() -> run(slot)))
-            .exceptionally(this::notStarted)
-            .thenAccept(this::store);
+            .exceptionally(wrapped -> broken("start it", wrapped))
+            .thenCompose(this::store)
+            .whenComplete((_, wrapped) -> Optional.ofNullable(wrapped).ifPresent(this::notStored));
   }
 
   /** Completes with the attempt's end if it must not run. */
   private CompletableFuture<Optional<AttemptResult>> stage() {
     return files.isEmpty() || spec.resumes() || isCancelled()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : CompletableFuture.supplyAsync(this::stageNow, step -> THREADS.newThread(step).start());
+        : CompletableFuture.supplyAsync(this::stageNow, OWN_THREAD);
   }
 
   private Optional<AttemptResult> stageNow() {
@@ -152,14 +157,33 @@ final class StoredAttempt implements RunningTask {
     AttemptSpec staged = spec.in(folders).reportingTo(this::logOrForward);
     if (inputs != Inputs.NAMED && spec.options().isBatch()) {
       BatchAttempt batch = new BatchAttempt(staged, store, log, inputs == Inputs.LINKED);
-      THREADS.newThread(() -> batch.run(slot)).start();
+      var _ =
+          CompletableFuture.runAsync(() -> batch.run(slot), OWN_THREAD)
+              .exceptionally(
+                  wrapped -> {
+                    batch.result().complete(broken("run the batch", wrapped));
+                    return null;
+                  });
       return batch;
     }
     return slot.run(adoption == null ? staged : staged.adoptableBy(adoption.adoptable()));
   }
 
-  private AttemptResult notStarted(Throwable wrapped) {
-    return withDisk(AttemptResult.failed("the node could not start it: " + wrapped.getCause()));
+  private AttemptResult broken(String step, Throwable wrapped) {
+    return withDisk(
+        AttemptResult.failed("the node could not %s: %s".formatted(step, wrapped.getCause())));
+  }
+
+  /** Ends an attempt whose storing has thrown unexpectedly, unless it has reported its result. */
+  private void notStored(Throwable wrapped) {
+    String reason = "the node could not store the result: " + wrapped.getCause();
+    report(AttemptResult.failed(FailureCode.marked(OUTPUTS_NOT_STORED, reason)));
+    LOG.warn("storing {} has failed", holder, wrapped);
+    // The next start needs the folder of an adoptable program to find its processes.
+    if (adoption == null) {
+      AttemptStore.delete(folder);
+    }
+    var _ = log.close();
   }
 
   /** A failure does not say reliably that a write has failed, so the disk is checked. */
@@ -175,13 +199,13 @@ final class StoredAttempt implements RunningTask {
     }
   }
 
-  private void store(AttemptResult end) {
+  private CompletableFuture<Void> store(AttemptResult end) {
     if (!spec.resumes() && log.isEmpty() && !folders.exist()) {
       var _ = log.close();
       report(end);
-    } else {
-      THREADS.newThread(() -> storeNow(end)).start();
+      return CompletableFuture.completedFuture(null);
     }
+    return CompletableFuture.runAsync(() -> storeNow(end), OWN_THREAD);
   }
 
   private void storeNow(AttemptResult end) {
@@ -338,7 +362,7 @@ final class StoredAttempt implements RunningTask {
         switch (failure) {
           case IllegalArgumentException _ -> "invalid-result";
           case AttemptStore.DamagedInput _ -> INPUTS_UNAVAILABLE;
-          default -> "outputs-not-stored";
+          default -> OUTPUTS_NOT_STORED;
         };
     return new TaskOutcome.Failed(FailureCode.marked(code, String.valueOf(failure.getMessage())));
   }

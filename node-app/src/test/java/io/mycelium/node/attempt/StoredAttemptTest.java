@@ -1,5 +1,8 @@
 package io.mycelium.node.attempt;
 
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationHandler;
+import io.mycelium.actors.agent.runner.AttemptLogs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -181,6 +184,30 @@ class StoredAttemptTest {
     assertThat(files.claimOwners()).contains("t");
     runner().attempt.cancel();
     Awaitility.await().atMost(PATIENCE).until(() -> Files.notExists(folder));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"isEmpty", "close"})
+  void attempt_whoseStoringBreaksUnexpectedly_failsAndDeletesItsFolder(String broken)
+      throws IOException {
+    AttemptLogs.Log real = logs.open(ATTEMPT);
+    InvocationHandler breaking =
+        (_, method, arguments) -> {
+          if (method.getName().equals(broken)) {
+            throw new OutOfMemoryError("no heap");
+          }
+          return method.invoke(real, arguments);
+        };
+    Class<?>[] type = {AttemptLogs.Log.class};
+    var log = (AttemptLogs.Log) Proxy.newProxyInstance(type[0].getClassLoader(), type, breaking);
+    AttemptSpec spec = Heard.spec(ATTEMPT, new byte[0], List.of(), false);
+    SlotTasks slot = _ -> RunningTask.of(ran, () -> {});
+    runner = new Heard(spec, StoredAttempt.Inputs.COPIED, store(), log, slot);
+    Files.writeString(new AttemptFolders(folder).outputs().resolve("out"), "text");
+
+    ran.complete(AttemptResult.succeeded(new byte[0]));
+
+    assertThat(end()).contains("outputs-not-stored", "no heap");
   }
 
   @Test
