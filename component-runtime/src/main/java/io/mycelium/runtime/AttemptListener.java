@@ -9,17 +9,17 @@ public interface AttemptListener {
   /** Takes one update. The other methods are short forms of this one. */
   void tell(AttemptUpdate update);
 
-  /** Tells the attempt's progress. */
+  /** Reports the attempt's progress. */
   default void progress(double fraction, String message) {
     tell(new AttemptUpdate.Progress(fraction, message));
   }
 
-  /** Tells the attempt's status. */
+  /** Reports the attempt's status. */
   default void status(String json) {
     tell(new AttemptUpdate.Status(json));
   }
 
-  /** Tells a line of the attempt's log. */
+  /** Reports a line of the attempt's log. */
   default void log(String line) {
     tell(new AttemptUpdate.Line(line));
   }

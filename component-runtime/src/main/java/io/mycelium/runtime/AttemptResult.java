@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known about an attempt that has ended.
+ * The result of an ended attempt: its outcome, its usage and its stored files.
  *
  * @param code that of a failure, unless its reason has a mark
  * @param usage null if it was not measured

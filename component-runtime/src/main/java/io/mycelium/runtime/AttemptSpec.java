@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to run. The runner makes it of the task's order, and each step on the way to the
- * process adds its own part. The process of a Java component makes one too, so it names only types
- * of this module and of the component API.
+ * The specification of one attempt. The runner builds it from the task's order, and each step on
+ * the way to the process adds its own part. The process of a Java component builds one too, so the
+ * record names only types of this module and of the component API.
  *
  * @param attempt its number, from 1
  * @param input at most {@link TaskContext#MAX_INPUT_BYTES} bytes
@@ -38,7 +38,7 @@ public record AttemptSpec(
     @Nullable Items batch) {
 
   /**
-   * What the task asks for. No step changes it.
+   * The task's options for the attempt. No step changes them.
    *
    * @param files its input files
    * @param isBatch whether the task's input is a batch of a job's items

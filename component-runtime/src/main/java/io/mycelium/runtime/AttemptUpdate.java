@@ -1,22 +1,22 @@
 package io.mycelium.runtime;
 
-/** What an attempt tells while it runs. Its end is no update, but an {@link AttemptResult}. */
+/** An update from a running attempt. The end of an attempt is an {@link AttemptResult} instead. */
 public sealed interface AttemptUpdate {
-  /** Its progress, from 0 to 1. */
+  /** The attempt's progress, from 0 to 1. */
   record Progress(double fraction, String message) implements AttemptUpdate {}
 
-  /** Its structured status as JSON text, or empty. */
+  /** The attempt's structured status as JSON text, or empty. */
   record Status(String json) implements AttemptUpdate {}
 
-  /** A line of its log. */
+  /** A line of the attempt's log. */
   record Line(String text) implements AttemptUpdate {}
 
-  /** Its health has changed; only for an operation with a health check. */
+  /** The attempt's health has changed; only for an operation with a health check. */
   record Checked(int port, boolean healthy, String problem) implements AttemptUpdate {}
 
-  /** A later JVM can adopt its program from now on, by this token. */
+  /** A later JVM can adopt the attempt's program from now on, by this token. */
   record Declared(String token) implements AttemptUpdate {}
 
-  /** The state folder of its program has content, or has had some. */
+  /** The state folder of the attempt's program has content, or has had some. */
   record UsedState() implements AttemptUpdate {}
 }

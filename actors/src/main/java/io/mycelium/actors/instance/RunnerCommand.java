@@ -7,7 +7,6 @@ import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param priority its priority among the attempts that wait on the node
    * @param offlineMs how long a worker without a link runs and restarts it
    * @param erasable whether it may leave no content but what its task records
-   * @param standing whether a service or resident owns its task; an older node sends none
+   * @param standing whether a service or resident owns its task
    * @param lane whose turn it takes among the attempts that wait on the node
    * @param batch whether its input is a batch of a job's items
    * @param adoption null if the attempt must end with its node's incarnation
@@ -53,41 +52,10 @@ public sealed interface RunnerCommand extends WireMessage {
       @Added @Nullable AdoptionTerms adoption,
       @Nullable Map<String, String> settings)
       implements RunnerCommand {
-    /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
+    /** Copies the lists. */
     public Start {
       beside = List.copyOf(beside);
-      files = List.copyOf(Objects.requireNonNullElse(files, List.of()));
-      lane = Objects.requireNonNullElse(lane, Lane.NONE);
-    }
-
-    /** An attempt that no worker runs by itself. */
-    public Start(
-        Lease lease,
-        List<Lease> beside,
-        String operation,
-        byte[] input,
-        ActorRef<RunnerReport> replyTo,
-        long continueMs,
-        List<TaskFile> files,
-        int milliCpus,
-        int priority) {
-      this(
-          lease,
-          beside,
-          operation,
-          input,
-          replyTo,
-          continueMs,
-          files,
-          milliCpus,
-          priority,
-          0,
-          false,
-          false,
-          Lane.NONE,
-          false,
-          null,
-          null);
+      files = List.copyOf(files);
     }
 
     /** An attempt that stops when its node is cut off. */
@@ -129,8 +97,7 @@ public sealed interface RunnerCommand extends WireMessage {
   /**
    * Sends the attempt's reports to this recipient from now on, starting with the latest one.
    *
-   * @param giveBack whether to end the attempt if it still waits for room; a node before version
-   *     0.3.0 keeps it
+   * @param giveBack whether to end the attempt if it still waits for room
    */
   record Watch(TaskId task, long attempt, ActorRef<RunnerReport> replyTo, boolean giveBack)
       implements RunnerCommand {

@@ -8,7 +8,6 @@ import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.health.Health;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A runner's report on an attempt: core types and bytes only, errors as rendered text. */
@@ -58,28 +57,15 @@ public sealed interface RunnerReport extends WireMessage {
       @Added boolean usedState)
       implements RunnerReport {
 
-    /** Supplies the status that a node of an earlier build omits, and drops a malformed token. */
+    /** Drops a malformed token. */
     public Progress {
-      status = Objects.requireNonNullElse(status, "");
       token = token != null && AttemptOffer.isToken(token) ? token : null;
-    }
-
-    /** Progress of an attempt that does not wait for memory. */
-    public Progress(
-        TaskId task,
-        long attempt,
-        double fraction,
-        String message,
-        String status,
-        boolean queued,
-        @Nullable Health health) {
-      this(task, attempt, fraction, message, status, queued, health, 0, null, false);
     }
 
     /** Progress without a health check. */
     public Progress(
         TaskId task, long attempt, double fraction, String message, String status, boolean queued) {
-      this(task, attempt, fraction, message, status, queued, null);
+      this(task, attempt, fraction, message, status, queued, null, 0, null, false);
     }
 
     /** Progress without a status. */
@@ -101,7 +87,7 @@ public sealed interface RunnerReport extends WireMessage {
    * The operation has succeeded.
    *
    * @param result at most 64 KiB; not copied, so nobody writes to it
-   * @param hiddenInput null for none, and from a node before version 0.5.0
+   * @param hiddenInput null for none, and from a node of version 0.4.0
    */
   record Succeeded(
       TaskId task,
@@ -131,8 +117,7 @@ public sealed interface RunnerReport extends WireMessage {
    * The operation has failed.
    *
    * @param outOfRoom whether the node lacked disk space, so that another may succeed
-   * @param code that of a {@code FailureCode}; null if the reason has a mark, and from a node
-   *     before version 0.3.0
+   * @param code that of a {@code FailureCode}; null if the reason has a mark
    */
   record Failed(
       TaskId task,

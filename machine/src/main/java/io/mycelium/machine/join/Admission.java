@@ -7,7 +7,6 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.client.AuthorityPin;
-import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
@@ -147,8 +146,8 @@ public final class Admission {
     if (why.isPresent() && request.role().equals(JoinMessages.MEMBER)) {
       throw new ApiException(
           ApiError.CONFLICT,
-          "the machine can only be a worker, because %s; install version %s on it, and run 'mycelium join --worker'"
-              .formatted(why.get(), ProgramVersion.CURRENT));
+          "the machine can only be a worker, because %s; run 'mycelium join --worker'"
+              .formatted(why.get()));
     }
     if (why.isPresent() && token.authority()) {
       throw new ApiException(

@@ -20,7 +20,7 @@ record AdoptableAttempt(
     AttemptLogs.Log log,
     @Nullable SupervisedFolder found) {
 
-  /** What the runtime needs to supervise the program. */
+  /** The settings with which the runtime supervises the program. */
   Adoptable adoptable() {
     int port = found == null ? 0 : found.record().resources().port();
     return node.adoptable(adoption, port, log::lines);

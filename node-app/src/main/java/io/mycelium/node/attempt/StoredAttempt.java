@@ -1,6 +1,5 @@
 package io.mycelium.node.attempt;
 
-import java.util.concurrent.Executor;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.ListedFiles;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps an attempt with the handling of its files. {@link #start} stages the inputs,
- * runs the attempt in its slot, and stores the outputs and the log.
+ * Wraps an attempt with the handling of its files. {@link #start} stages the inputs, runs the
+ * attempt in its slot, and stores the outputs and the log.
  */
 final class StoredAttempt implements RunningTask {
   private static final Logger LOG = LoggerFactory.getLogger(StoredAttempt.class);

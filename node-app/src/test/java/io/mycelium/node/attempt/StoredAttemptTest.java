@@ -1,11 +1,9 @@
 package io.mycelium.node.attempt;
 
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InvocationHandler;
-import io.mycelium.actors.agent.runner.AttemptLogs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
@@ -27,6 +25,8 @@ import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import io.mycelium.runtime.mask.MaskFile;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

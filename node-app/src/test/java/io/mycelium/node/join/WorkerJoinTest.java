@@ -223,7 +223,7 @@ final class WorkerJoinTest {
     founder.ignoreRoles();
 
     assertThat(refusal(root -> join(root, plain, false)))
-        .contains("can only be a worker", "embedded H2 journal", "install version");
+        .contains("can only be a worker", "embedded H2 journal", "join --worker");
     moveToCassandra();
     assertThat(refusal(root -> join(root, forWorkers, false)))
         .contains("can only be a worker", "admits only workers");

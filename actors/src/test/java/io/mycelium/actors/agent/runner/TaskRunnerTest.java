@@ -439,7 +439,22 @@ class TaskRunnerTest {
     Lease lease = lease(attempt, GENERATION, INCARNATION);
     runner.tell(
         new RunnerCommand.Start(
-            lease, List.of(), "op", new byte[0], holder.ref(), 0, List.of(), 1_000, 0));
+            lease,
+            List.of(),
+            "op",
+            new byte[0],
+            holder.ref(),
+            0,
+            List.of(),
+            1_000,
+            0,
+            0,
+            false,
+            false,
+            Lane.NONE,
+            false,
+            null,
+            null));
     assertThat(holder.expectMessageClass(RunnerReport.Progress.class).queued()).isTrue();
   }
 
