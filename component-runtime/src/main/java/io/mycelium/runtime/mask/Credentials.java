@@ -34,9 +34,9 @@ public final class Credentials {
   private static final Pattern WORD =
       Pattern.compile("\\W*+([A-Za-z][a-z']{0,18}|[A-Z]{1,12}|[\\d.]{1,19})\\W*");
 
-  /** As the name of a stored secret: {@code db-password}. */
+  /** As the name of a stored secret: {@code db-password} or {@code k3s-token}. */
   private static final Pattern HYPHENATED =
-      Pattern.compile("(?=.{1,63}$)[a-z]+\\d{0,2}([.-][a-z]*\\d{0,2})+");
+      Pattern.compile("(?=.{1,63}$)[a-z]+(\\d{1,2}[a-z]?)?([.-][a-z]*+(\\d{1,2}[a-z]?)?)+");
 
   /** Eight characters with a letter and a digit, twenty of any kind, or the end of a UUID. */
   private static final Pattern GENERATED =
@@ -47,7 +47,7 @@ public final class Credentials {
   /** A name with its value, as in a query, an option or YAML; not a call in a program's code. */
   private static final Pattern PAIR =
       Pattern.compile(
-          "(?<![\\w.-])([\\w.-]{1,64}+)['\"]? ?[:=] {0,8}+['\"]?(?=([\\w.~+/%=-]{8,256}+)(?![(\\[]))");
+          "(?<![\\w.-])([\\w.-]{1,64}+)(?:['\"]? ?[:=] {0,8}+|(?<=--[\\w.-]{1,62}) )['\"]?(?=([\\w.~+/%=-]{8,256}+)(?![(\\[]))");
 
   private static final Pattern LOGIN = Pattern.compile("://[^/:@\\s]*+:([^/@\\s]++)@");
 

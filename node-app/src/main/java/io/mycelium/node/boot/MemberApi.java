@@ -179,7 +179,7 @@ final class MemberApi implements AutoCloseable {
         Stream.concat(ofMachine.stream(), StartGate.over(routes, started).stream()).toList();
     ArgumentGuard guard =
         new ArgumentGuard(
-            features.ports.secrets(), context.live().reading(LiveKeys::publicArguments));
+            features.ports.secrets(), context.live().reading(LiveKeys::publicArguments), tokens::hasName);
     return ApiWiring.start(
         listeners,
         context.self().keptPort(),

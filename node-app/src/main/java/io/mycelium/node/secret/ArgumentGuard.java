@@ -1,5 +1,6 @@
 package io.mycelium.node.secret;
 
+import java.util.function.Predicate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -28,8 +29,9 @@ import java.util.stream.Stream;
  * the routes, so that it holds for every client, and work that is stored already goes on.
  *
  * @param publicNames the arguments that may have any value
+ * @param isTokenName whether a text is the name of an API token
  */
-public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNames) {
+public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNames, Predicate<String> isTokenName) {
   private static final String INPUT = "input";
 
   /** The same routes behind the check. */
@@ -92,26 +94,18 @@ public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNa
   }
 
   private void checkInput(JsonNode json, JsonNode base64) {
-    check(INPUT, json.isTextual() ? parsed(json.asText()) : json);
+    check(INPUT, json.isTextual() ? SecretArguments.parsed(json.asText()) : json);
     if (base64.isTextual()) {
       try {
-        check(INPUT, parsed(new String(base64.binaryValue(), UTF_8)));
+        check(INPUT, SecretArguments.parsed(new String(base64.binaryValue(), UTF_8)));
       } catch (IOException _) {
         // The route refuses a field that is not Base64.
       }
     }
   }
 
-  private static JsonNode parsed(String input) {
-    try {
-      return Json.MAPPER.readTree(input);
-    } catch (JsonProcessingException notJson) {
-      return TextNode.valueOf(input);
-    }
-  }
-
   private void check(String name, JsonNode value) {
-    new SecretArguments(publicNames.get(), secrets.credentials()::areIn)
+    new SecretArguments(publicNames.get(), secrets.credentials()::areIn, isTokenName.or(secrets.credentials()::hasName))
         .refusal(name, value)
         .ifPresent(
             refusal -> {

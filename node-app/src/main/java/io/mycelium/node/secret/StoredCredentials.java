@@ -43,6 +43,11 @@ final class StoredCredentials {
     return known().values().isIn(text.getBytes(UTF_8));
   }
 
+  /** Whether any component has a secret of this name. */
+  synchronized boolean hasName(String name) {
+    return entries.keySet().stream().anyMatch(key -> key.endsWith("/" + name));
+  }
+
   private synchronized Known known() {
     if (known == null || known.lacked().stream().anyMatch(key -> keys.held(key).isPresent())) {
       known = read();

@@ -54,6 +54,7 @@ final class ArgumentGuardTest {
     Map.of(
             "app/env", "HOST=localhost\nDB_PASSWORD=correct-horse",
             "app/pin", "5432",
+            "app/vm1init2", "packages: []",
             "other/user", "analytics",
             "other/key", "live_4eC39HqLyjWDarjt")
         .forEach(
@@ -69,7 +70,7 @@ final class ArgumentGuardTest {
     Route route = Route.responding(operation, _ -> ApiResponse.ok(""));
     byte[] json = body.replace('\'', '"').getBytes(UTF_8);
     try {
-      new ArgumentGuard(secrets, () -> publicNames)
+      new ArgumentGuard(secrets, () -> publicNames, "ci-bot"::equals)
           .over(List.of(route))
           .getFirst()
           .handler()
@@ -100,12 +101,23 @@ final class ArgumentGuardTest {
         "url=https://ada:swordfish@db.example/",
         "url=https://a.example/?page=1&token=madeUp1357",
         "text=steps:\n  a:\n    with: {token: madeUp1357}",
+        "args:=[\"-v\",\"--password\",\"swordfish\"]",
+        "args:=[\"-v\",\"--password=swordfish\"]",
+        "env:=[\"DB_PASSWORD=swordfish\"]",
+        "env:=[{\"name\":\"DB_PASSWORD\",\"value\":\"swordfish\"}]",
+        "command=tool --api-key madeUp1357",
+        "config={\"db\": {\"password\": \"swordfish\"}}",
+        "config=[\"--token\", \"made-up-token\"]",
+        "users:={\"live_4eC39HqLyjWDarjt\":1}",
+        "hosts:={\"https://ada:swordfish@db.example/\":1}",
+        "password=ci-bot",
+        "secret=a1b2-c3d4-e5f6",
         "header=Bearer live_4eC39HqLyjWDarjt"
       })
   void secret_isRefused_withoutBeingQuoted(String argument) {
     assertThat(run(argument))
         .contains("mycelium secret set", "tasks.public-arguments")
-        .doesNotContain(argument.substring(argument.length() - 6));
+        .doesNotContain(argument.substring(argument.length() - 6), "swordfish", "live_");
   }
 
   @ParameterizedTest
@@ -119,6 +131,15 @@ final class ArgumentGuardTest {
         "eos_token=<|endoftext|>",
         "nextPageToken=Cg8a41xQ7",
         "secret=db-password",
+        "secret=k3s-token",
+        "userDataSecret=vm1init2",
+        "token=ci-bot",
+        "args:=[\"--password\",\"--verbose\"]",
+        "args:=[\"--no-password\",\"orders\"]",
+        "args:=[\"password\",\"username\"]",
+        "args:=[\"--password\",\"$PASSWORD\",\"--max-tokens=100\"]",
+        "text=give --password followed by a value",
+        "credentials:={\"user_name1\":\"ada\"}",
         "password-file=db",
         "password=/run/secrets/db",
         "password=",

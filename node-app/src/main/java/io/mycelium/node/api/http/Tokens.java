@@ -127,4 +127,9 @@ public final class Tokens {
     }
     return found;
   }
+
+  /** Whether this node knows a token of this name. */
+  public boolean hasName(String name) {
+    return known.get().stream().anyMatch(token -> token.principal().name().equals(name));
+  }
 }
