@@ -1,5 +1,6 @@
 package io.mycelium.machine.backup;
 
+import java.nio.file.InvalidPathException;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
@@ -49,7 +50,7 @@ public final class ComponentArchives {
           }
           Files.delete(archive);
           DurableFile.force(archive.resolveSibling(""));
-        } catch (IOException e) {
+        } catch (IOException | InvalidPathException e) {
           throw new WardenException(
               "%s can't be unpacked into %s (%s); correct that, or move the file away to start without it"
                   .formatted(archive, data, e),

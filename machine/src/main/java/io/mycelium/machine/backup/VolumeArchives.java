@@ -97,7 +97,7 @@ final class VolumeArchives {
                   DataFolder.copy(parent, name, zip);
                 } else if (is.isSymbolicLink()) {
                   Path target = Files.readSymbolicLink(folder.resolve(path));
-                  zip.write(target.toString().getBytes(UTF_8));
+                  zip.write(DataFolder.encodable(target.toString()).getBytes(UTF_8));
                 }
               });
     }
@@ -105,10 +105,7 @@ final class VolumeArchives {
   }
 
   private static ZipEntry entry(String path, PosixFileAttributes is) throws IOException {
-    if (path.contains("\uFFFD")) {
-      throw new IOException("the name '%s' is not in this locale's encoding".formatted(path));
-    }
-    ZipEntry entry = new ZipEntry(is.isDirectory() ? path + "/" : path);
+    ZipEntry entry = new ZipEntry(DataFolder.encodable(is.isDirectory() ? path + "/" : path));
     entry.setLastModifiedTime(is.lastModifiedTime());
     String mode = PosixFilePermissions.toString(is.permissions());
     entry.setComment(is.isSymbolicLink() ? LINK : mode + " " + is.lastModifiedTime().toInstant());
