@@ -58,40 +58,30 @@ public final class JournalLoss {
   /**
    * Whether the store that a machine accepts has lost events for which it was never held. A hold
    * covers the events that were seen before it began: had they been lost later, its record would be
-   * lost too. Without a guard, all events that a node has signed since then count as lost.
+   * lost too. Without a guard, a store counts as rolled back if a node of the machine has run since then.
+   * No clock decides this: the nodes record the holds that they have seen.
    *
    * @param guard the store's, if it can tell whether it has an event
    */
   public static boolean isRolledBack(
       FleetDirectory machine, SharedRecords records, @Nullable RollbackGuard guard) {
-    List<Path> files =
+    RollbackGuard.Mark newest =
         machine.nodeNames().stream()
             .map(name -> new NodeFolders(machine.node(name)).seenEvent())
-            .toList();
-    RollbackGuard.Mark newest =
-        files.stream()
             .map(JournalLoss::seen)
             .max(Comparator.comparingLong(RollbackGuard.Mark::index))
             .orElse(RollbackGuard.Mark.START);
     if (refusal(records).isPresent()) {
       return true;
     }
+    if (new RestoreHold(records).read().isNewTo(machine)) {
+      return false;
+    }
     if (guard == null || newest.equals(RollbackGuard.Mark.START)) {
-      return JournalSetup.hasRun(machine)
-          && changedSinceHold(
-              machine.nodeNames().stream()
-                  .flatMap(name -> CheckpointFile.filesOf(machine.node(name)).stream())
-                  .toList(),
-              records);
+      return JournalSetup.hasRun(machine);
     }
     guard.demand(newest);
-    return !guard.advance() && changedSinceHold(files, records);
-  }
-
-  /** True also if the store was never held. */
-  private static boolean changedSinceHold(List<Path> files, SharedRecords records) {
-    long heldMs = new RestoreHold(records).began().map(Instant::toEpochMilli).orElse(0L);
-    return files.stream().anyMatch(file -> file.toFile().lastModified() >= heldMs);
+    return !guard.advance();
   }
 
   /** Holds a store that lacks the last event of a restored directory's journal; true if so. */

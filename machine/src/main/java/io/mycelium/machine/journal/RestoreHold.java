@@ -1,5 +1,14 @@
 package io.mycelium.machine.journal;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.distribution.DurableFile;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.List;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -32,12 +41,22 @@ public record RestoreHold(SharedRecords records) {
 
   private static final String NAME = "hold";
   private static final String HELD = "held ";
+  private static final int MAX_IDS = 100;
+  private static final Pattern ID = Pattern.compile("\\p{XDigit}{8}-[\\p{XDigit}-]{27}");
+
+  /** The folder of a fleet directory with an empty file for each hold that its nodes have seen. */
+  private static final String SEEN = "restore.seen";
 
   /** Begins the hold, or renews it. */
   public void begin() {
-    // A record must not return to an earlier text.
-    String text = HELD + InstantSource.system().instant() + " " + UUID.randomUUID();
-    var _ = change(_ -> text);
+    // The earlier ids let a machine recognize a store that has gone back to a hold it has missed.
+    String latest = HELD + UUID.randomUUID();
+    var _ =
+        change(
+            before ->
+                Stream.concat(Stream.of(latest), new State(before).ids().stream())
+                    .limit(MAX_IDS)
+                    .collect(Collectors.joining(" ")));
   }
 
   /** Ends the hold; false if there was none. */
@@ -46,14 +65,42 @@ public record RestoreHold(SharedRecords records) {
   }
 
   public boolean isHeld() {
-    return records.get(KIND, NAME).startsWith(HELD);
+    return read().isHeld();
   }
 
-  /** When the last hold began, even if it has ended since. */
-  Optional<Instant> began() {
-    return Optional.of(records.get(KIND, NAME).split(" ", -1))
-        .filter(words -> words.length > 2)
-        .map(words -> Instant.parse(words[1]));
+  /** Reads the record. */
+  public State read() {
+    return new State(records.get(KIND, NAME));
+  }
+
+  /** The record at one moment: its state, and the ids of its holds, the newest first. */
+  public record State(String text) {
+    public boolean isHeld() {
+      return text.startsWith(HELD);
+    }
+
+    private List<String> ids() {
+      return ID.matcher(text).results().map(MatchResult::group).toList();
+    }
+
+    /** Records that a node of this machine runs on a journal that has had these holds. */
+    public void markSeen(FleetDirectory machine) throws IOException {
+      Path folder = machine.root().resolve(SEEN);
+      for (String id : ids()) {
+        if (Files.notExists(folder.resolve(id))) {
+          PrivateFiles.createDirectories(folder);
+          Files.write(folder.resolve(id), new byte[0]);
+          DurableFile.force(folder);
+          DurableFile.force(machine.root());
+        }
+      }
+    }
+
+    /** Whether the last hold is one that began after the machine's nodes last ran. */
+    boolean isNewTo(FleetDirectory machine) {
+      return !ids().isEmpty()
+          && Files.notExists(machine.root().resolve(SEEN).resolve(ids().getFirst()));
+    }
   }
 
   private boolean change(UnaryOperator<String> change) {

@@ -1,5 +1,6 @@
 package io.mycelium.machine.journal;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,6 +39,16 @@ final class CassandraBackupTest {
       assertThat(temp).isEmptyDirectory();
 
       assertThat(RemoteBackup.write(settings, scratch, file, _ -> {})).isNotEmptyFile();
+    }
+  }
+
+  @Test
+  void holds_inCassandra_dependOnNoClock(@TempDir Path temp) throws IOException {
+    CassandraSettings settings = CassandraServer.settings(CassandraServer.shared().newJournal());
+    JournalSettings limits = JournalSettings.defaults(temp.resolve("connection"));
+
+    try (JournalStore store = new CassandraStore(settings, limits)) {
+      JournalLossTest.checkHolds(temp.resolve("fleet"), store.records(), store.guard().orElse(null));
     }
   }
 

@@ -1,5 +1,9 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.persistence.SharedRecords;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.audit.proof.CheckpointFile;
@@ -20,19 +24,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class JournalLossTest {
   @Test
-  void storeWithoutAGuard_isRolledBack_ifANodeHasSignedEventsSinceItsLastHoldBegan(
-      @TempDir Path root) throws IOException {
+  void storeWithoutAGuard_isRolledBack_ifANodeHasRunSinceItsLastHoldBegan(@TempDir Path root)
+      throws IOException {
+    checkHolds(root, new MemoryRecords(), null);
+  }
+
+  @Test
+  void lostEvent_holdsAgain_onlyIfANodeHasRunSinceTheLastHoldBegan(@TempDir Path root)
+      throws IOException {
+    checkHolds(root, new MemoryRecords(), new EmptyStore());
+  }
+
+  /** The contract of holds, for the records of any store. */
+  static void checkHolds(Path root, SharedRecords store, @Nullable RollbackGuard guard)
+      throws IOException {
     SecureRandom random = new SecureRandom();
     FleetDirectory fleet = FleetDirectory.openOrFound(root, InstantSource.system(), random);
     fleet.admit("node-1", InstantSource.system(), random);
-    MemoryRecords store = new MemoryRecords();
     String entry = "{\"id\": \"%s\"}".formatted(fleet.identity("node-1").nodeId());
     assertThat(store.swap(RecordCopies.ROSTER, "node-1", "", entry)).isTrue();
+    Predicate<SharedRecords> isRolledBack = each -> JournalLoss.isRolledBack(fleet, each, guard);
     Path checkpoints = Files.createFile(CheckpointFile.filesOf(fleet.node("node-1")).getFirst());
-    assertThat(JournalLoss.isRolledBack(fleet, store, null)).as("a restored machine").isFalse();
-
-    Files.createFile(new NodeFolders(fleet.node("node-1")).seenReleases());
-    assertThat(JournalLoss.isRolledBack(fleet, store, null)).isTrue();
+    assertThat(isRolledBack.test(store)).as("a restored machine").isFalse();
+    NodeFolders node = new NodeFolders(fleet.node("node-1"));
+    Files.createFile(node.seenReleases());
+    List<Path> written = List.of(checkpoints, Files.writeString(node.seenEvent(), "99 "));
+    assertThat(isRolledBack.test(store)).as("never held").isTrue();
 
     RestoreHold hold = new RestoreHold(store);
     hold.begin();
@@ -40,45 +57,27 @@ final class JournalLossTest {
     RecordCopies.copy(store, copy);
     assertThat(new RestoreHold(copy).end()).as("the copy was held").isTrue();
     assertThat(hold.end()).isTrue();
-    Instant began = hold.began().orElseThrow();
+
     SoftAssertions softly = new SoftAssertions();
-
-    Files.setLastModifiedTime(checkpoints, FileTime.from(began.plusSeconds(5)));
-    softly.assertThat(JournalLoss.isRolledBack(fleet, store, null)).isTrue();
-    softly.assertThat(JournalLoss.isRolledBack(fleet, copy, null)).as("an old copy").isTrue();
-
-    Files.setLastModifiedTime(checkpoints, FileTime.from(began.minusSeconds(5)));
-    softly.assertThat(JournalLoss.isRolledBack(fleet, store, null)).as("late").isFalse();
-    softly.assertThat(JournalLoss.isRolledBack(fleet, copy, null)).as("a new copy").isFalse();
+    dateFiles(written, "2100-01-01T00:00:00Z");
+    softly.assertThat(isRolledBack.test(store)).as("late, with a clock ahead").isFalse();
+    softly.assertThat(isRolledBack.test(copy)).as("a new copy").isFalse();
+    hold.begin();
+    hold.read().markSeen(fleet);
+    dateFiles(written, "2000-01-01T00:00:00Z");
+    softly.assertThat(isRolledBack.test(store)).as("has run, with a clock behind").isTrue();
+    softly.assertThat(isRolledBack.test(copy)).as("a copy of a hold that it missed").isTrue();
+    new RestoreHold(copy).begin();
+    softly.assertThat(isRolledBack.test(copy)).as("held by another machine").isFalse();
     JournalLoss.announce(copy, 7);
-    softly.assertThat(JournalLoss.isRolledBack(fleet, copy, null)).isTrue();
+    softly.assertThat(isRolledBack.test(copy)).as("an announced loss").isTrue();
     softly.assertAll();
   }
 
-  @Test
-  void lostEvent_holdsAgain_onlyIfItWasSeenAfterTheLastHoldBegan(@TempDir Path root)
-      throws IOException {
-    SecureRandom random = new SecureRandom();
-    FleetDirectory fleet = FleetDirectory.openOrFound(root, InstantSource.system(), random);
-    fleet.admit("node-1", InstantSource.system(), random);
-    Path seen = Files.writeString(new NodeFolders(fleet.node("node-1")).seenEvent(), "99 ");
-    MemoryRecords store = new MemoryRecords();
-    String entry = "{\"id\": \"%s\"}".formatted(fleet.identity("node-1").nodeId());
-    assertThat(store.swap(RecordCopies.ROSTER, "node-1", "", entry)).isTrue();
-    assertThat(JournalLoss.isRolledBack(fleet, store, new EmptyStore())).isTrue();
-
-    RestoreHold hold = new RestoreHold(store);
-    hold.begin();
-    assertThat(hold.end()).isTrue();
-    Instant began = hold.began().orElseThrow();
-    Files.setLastModifiedTime(seen, FileTime.from(began.minusSeconds(5)));
-    assertThat(JournalLoss.isRolledBack(fleet, store, new EmptyStore())).as("late").isFalse();
-
-    Files.setLastModifiedTime(seen, FileTime.from(began.plusSeconds(5)));
-    assertThat(JournalLoss.isRolledBack(fleet, store, new EmptyStore())).isTrue();
-    MemoryRecords copy = new MemoryRecords();
-    RecordCopies.copy(store, copy);
-    assertThat(JournalLoss.isRolledBack(fleet, copy, new EmptyStore())).as("an old copy").isTrue();
+  private static void dateFiles(List<Path> files, String time) throws IOException {
+    for (Path file : files) {
+      Files.setLastModifiedTime(file, FileTime.from(Instant.parse(time)));
+    }
   }
 
   /** The guard of a store without events. */

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ProblemCode;
@@ -22,14 +23,14 @@ final class HoldWatch {
   private static final Logger LOG = LoggerFactory.getLogger(HoldWatch.class);
 
   private final RestoreHold hold;
-  private final Path marker;
+  private final FleetDirectory machine;
   private volatile boolean held = true;
   private volatile boolean known;
 
-  /** A watch that keeps the {@link RestoreHold#marker} current. */
-  HoldWatch(RestoreHold hold, Path marker) {
+  /** A watch that keeps the {@link RestoreHold#marker} current, and records the holds that it sees. */
+  HoldWatch(RestoreHold hold, FleetDirectory machine) {
     this.hold = hold;
-    this.marker = marker;
+    this.machine = machine;
   }
 
   /** The last known state. Never blocks. */
@@ -40,13 +41,16 @@ final class HoldWatch {
   /** Reads the record; the last known state stays while the journal is down. Blocks. */
   synchronized void refresh() {
     try {
-      held = hold.isHeld();
+      RestoreHold.State state = hold.read();
+      held = state.isHeld();
       known = true;
+      Path marker = RestoreHold.marker(machine);
       if (!held) {
         Files.deleteIfExists(marker);
       } else if (Files.notExists(marker)) {
         Files.write(marker, new byte[0]);
       }
+      state.markSeen(machine);
     } catch (JournalUnavailableException | IOException e) {
       LOG.debug("the hold after a restore was not refreshed", e);
     }

@@ -129,7 +129,7 @@ final class NodeFeatures implements AutoCloseable {
     this.hold =
         new HoldWatch(
             new RestoreHold(SystemStore.of(context.system()).records()),
-            RestoreHold.marker(context.self().directory()));
+            context.self().directory());
     this.gateway =
         new GatewayWiring(
             context,
