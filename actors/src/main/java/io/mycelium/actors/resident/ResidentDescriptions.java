@@ -76,6 +76,9 @@ final class ResidentDescriptions {
     } else if (situation.awaitsReturn(node, run)) {
       status = Status.WAITING;
       reason = "its task is paused until the node returns";
+    } else if (Target.Undecided.STOPS_LAST.equals(situation.targets().get(node))) {
+      status = situation.isRunning(run) ? Status.RUNNING : Status.STARTING;
+      reason = Target.Undecided.STOPS_LAST.reason();
     } else if (run.failures() > 0 && !situation.isSteady(run)) {
       status = Status.FAILING;
       reason =

@@ -44,7 +44,7 @@ record Situation(
                   && run.stage() == Stage.STARTED
                   && of(run).map(Observation::isRunning).orElse(true)
                   && busy.test(node)) {
-                held.put(node, new Target.Undecided("drained, and has other tasks"));
+                held.put(node, Target.Undecided.STOPS_LAST);
               }
             });
     return new Situation(held, observations, logIndex, now);

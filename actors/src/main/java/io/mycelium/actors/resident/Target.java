@@ -28,7 +28,11 @@ public sealed interface Target {
   }
 
   /** The node is selected, and nothing is started or stopped there until more is known. */
-  record Undecided(String reason) implements Target {}
+  record Undecided(String reason) implements Target {
+    static final Undecided STOPS_LAST =
+        new Undecided(
+            "its node is drained, and it stops after the other tasks there, which 'mycelium get tasks --on NODE' lists");
+  }
 
   /**
    * The targets of all members.

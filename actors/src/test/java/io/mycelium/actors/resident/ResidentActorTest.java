@@ -126,6 +126,17 @@ final class ResidentActorTest {
   }
 
   @Test
+  void drain_ofABusyNode_isNamedAsTheReasonOfItsTask() {
+    drainWhileItsTaskIs(TaskReply.Phase.RUNNING);
+
+    var described =
+        (ResidentReply.Description)
+            kit.<ResidentReply>runCommand(ResidentCommand.Describe::new).reply();
+
+    assertThat(described.nodes().getFirst().reason()).contains("drained", "get tasks --on");
+  }
+
+  @Test
   void drain_ofABusyNode_keepsNoTaskThatDoesNotRun_andStartsNone() {
     drainWhileItsTaskIs(TaskReply.Phase.FAILED);
 

@@ -47,6 +47,7 @@ final class DrainRun implements StepTasks.Observer {
 
   private static final Duration EVICT_EVERY = Duration.ofSeconds(1);
   private static final int MAX_LINES = 200;
+  private static final int MAX_NAMED = 5;
 
   private final DrainedFleet fleet;
   private final DrainOrder order;
@@ -192,7 +193,7 @@ final class DrainRun implements StepTasks.Observer {
       if (order.move()) {
         moveTasks(open);
       } else {
-        say("waiting for %d tasks".formatted(open.size()));
+        say("waiting for " + named(open));
       }
       fleet.clock().pause(StepTasks.POLL);
     }
@@ -207,8 +208,14 @@ final class DrainRun implements StepTasks.Observer {
     return others.isEmpty() ? open : others;
   }
 
+  private static String named(List<Resource> tasks) {
+    List<String> first = tasks.stream().map(Resource::name).sorted().limit(MAX_NAMED).toList();
+    return "%d tasks: %s%s"
+        .formatted(tasks.size(), String.join(", ", first), tasks.size() > MAX_NAMED ? ", ..." : "");
+  }
+
   private void moveTasks(List<Resource> open) {
-    say("moving %d tasks".formatted(open.size()));
+    say("moving " + named(open));
     moveDeclared(open);
     for (Resource task : open) {
       if (!moved.containsKey(task.name())) {

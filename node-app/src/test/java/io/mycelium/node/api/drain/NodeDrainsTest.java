@@ -78,6 +78,7 @@ final class NodeDrainsTest {
 
     assertThat(work.state()).isEqualTo("failed");
     assertThat(work.tasks()).containsExactlyInAnyOrder("row", "plain");
+    assertThat(work.lines().getLast().text()).isEqualTo("waiting for 2 tasks: plain, row");
     assertThat(fleet.done).containsExactly("check", "drained true", "drain");
   }
 
