@@ -57,14 +57,14 @@ final class EarlierWork {
               ResultVersions made = ResultVersions.of(List.of(release), fleet, range);
               return made.isOutdated()
                   ? Stream.of("has the result of " + made.text())
-                  : changedSettings(fleet, task, release.split("@", 2)[0])
+                  : changedSettings(fleet, task, release)
                       .map("is older than a change of the setting %s"::formatted);
             })
         .findFirst();
   }
 
-  private static Stream<String> changedSettings(FleetClient fleet, Task task, String component) {
-    return find(() -> fleet.config().history(component + ":")).orElse(List.of()).stream()
+  private static Stream<String> changedSettings(FleetClient fleet, Task task, String release) {
+    return find(() -> fleet.config().historyOf(release)).orElse(List.of()).stream()
         .filter(
             change -> change.time().isAfter(task.facts(TaskStatusFacts.Origin.class).submitted()))
         .map(SettingChangeFacts::key);

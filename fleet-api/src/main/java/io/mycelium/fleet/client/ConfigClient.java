@@ -48,6 +48,17 @@ public final class ConfigClient {
     return all(SettingsApi.LIST_SETTING_CHANGES.at().query("key", key), SettingChangeFacts.class);
   }
 
+  /** The last changes of the settings of a release, as NAME@VERSION, and of its dependencies. */
+  public List<SettingChangeFacts> historyOf(String release) {
+    // COMPAT(0.6): the key is for a node of 0.4.0, which ignores the release.
+    return all(
+        SettingsApi.LIST_SETTING_CHANGES
+            .at()
+            .query("key", release.split("@", 2)[0] + ":")
+            .query("release", release),
+        SettingChangeFacts.class);
+  }
+
   /** The fleet at a past time, or with null at present. */
   public FleetFile export(@Nullable Instant at) {
     return api.send(FleetFileApi.EXPORT_FLEET.at().query("at", at));

@@ -35,8 +35,13 @@ public final class SettingsApi {
               "listSettingChanges",
               Body.list(SettingChangeFacts.class),
               "The last 1,000 changes of live settings, oldest first")
-          .with(PREFIX)
-          .fails(ApiError.UNAVAILABLE);
+          .with(
+              PREFIX,
+              Detail.query(
+                  "release",
+                  String.class,
+                  "NAME@VERSION, in place of key: the keys of that component and of its dependencies. A limited token needs it, and gets no values"))
+          .fails(ApiError.INVALID, ApiError.UNAVAILABLE);
 
   public static final Operation<SettingBody, Resource> CHANGE_SETTING =
       API.order("/v1/config", "changeSetting", SettingFacts.class, "Sets or removes a live setting")

@@ -238,7 +238,7 @@ final class MemberApi implements AutoCloseable {
             proof.proof(),
             features.ports.secrets());
     List<Route> routes =
-        Stream.concat(SettingRoutes.over(settings).stream(), Routes.over(api).stream()).toList();
+        Stream.concat(SettingRoutes.over(settings, context.registry()).stream(), Routes.over(api).stream()).toList();
     return NamedNodeRoutes.over(
         remote.start(StartGate.over(routes, started), betweenNodes()),
         context.names(),

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.fleet.routes.SettingsApi;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
@@ -157,6 +158,11 @@ public final class ComponentScope {
                   ofWork(body.has("task") ? body.path("task") : body, Set.of(), request),
                   existing(added, name, request))
               .toList());
+    }
+    if (operation.equals(SettingsApi.LIST_SETTING_CHANGES)) {
+      return Optional.of(request.query("release", ""))
+          .filter(release -> !release.isEmpty())
+          .map(release -> List.of(release.split("@", 2)[0]));
     }
     if (operation.equals(TasksApi.SEARCH_LOGS)) {
       if (runsSteps.test(required(request, "component"))) {
