@@ -75,6 +75,13 @@ final class Roster {
    */
   record Condition(String problem, boolean restored, Position setAside) {
     static final Condition SOUND = new Condition("", false, Position.NONE);
+
+    /** Stands for the report that version 0.1.0 does not write. That version ignores token floors. */
+    static final Condition FIRST_VERSION =
+        new Condition(
+            "it runs advanced-consensus 0.1.0, which would repeat fencing tokens; update it there",
+            false,
+            Position.NONE);
   }
 
   private static final String CHARTER = "raft/charter";
@@ -131,6 +138,7 @@ final class Roster {
 
   /** Writes the charter unless another node has replaced the expected one first. */
   void replace(Optional<Charter> expected, Charter next) {
+    next.founders().forEach(this::requireTokenFloors);
     Optional<Entry> stored = store.get(CHARTER);
     stored.ifPresent(this::accept);
     if (stored.map(Roster::readCharter).equals(expected)) {
@@ -150,6 +158,16 @@ final class Roster {
               "tokenFloor",
               next.tokenFloor()),
           stored);
+    }
+  }
+
+  private void requireTokenFloors(Peer founder) {
+    if (live(CANDIDATES + founder.node().value())
+        .filter(entry -> readCandidate(entry).condition().equals(Condition.FIRST_VERSION))
+        .isPresent()) {
+      throw new IllegalStateException(
+          "node %s can't found or recover the group, because %s"
+              .formatted(founder.node(), Condition.FIRST_VERSION.problem()));
     }
   }
 
@@ -222,7 +240,7 @@ final class Roster {
                     fields.number("index"),
                     fields.text("group"),
                     fields.number("lastToken")))
-            : Condition.SOUND;
+            : Condition.FIRST_VERSION;
     return new Candidate(
         new Peer(fields.text("id"), fields.text("address")), fields.flag("leaving"), condition);
   }
