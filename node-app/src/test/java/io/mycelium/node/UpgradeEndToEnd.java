@@ -1,5 +1,6 @@
 package io.mycelium.node;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -155,9 +156,28 @@ final class UpgradeEndToEnd {
     assertThat(founder.done("audit verify")).contains("intact");
   }
 
-  private void startRelease() throws IOException, InterruptedException {
+  @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void restoredJournal_isClosedToTheLastRelease_untilItsHoldEnds() throws Exception {
+    founder.installed = buildRelease();
+    Path backup = Program.HOME.resolve("compatibility/" + RELEASE_VERSION + "/fleet.backup");
+    founder.directory.done("restore", backup.toString());
+
+    assertThatThrownBy(() -> founder.done("up --detach"))
+        .hasMessageContaining("use the program that wrote it");
+
+    assertThat(founder.directory.done("journal", "end-hold")).contains("the hold has ended");
+    founder.done("up --detach");
+    founder.done("down");
+  }
+
+  private Path buildRelease() throws IOException, InterruptedException {
     String script = Program.HOME.resolve("compatibility/build-release").toString();
-    Path release = Path.of(execute(List.of(script, RELEASE_COMMIT)).strip());
+    return Path.of(execute(List.of(script, RELEASE_COMMIT)).strip());
+  }
+
+  private void startRelease() throws IOException, InterruptedException {
+    Path release = buildRelease();
     machines.forEach(machine -> machine.installed = release);
 
     String journal = CassandraServer.shared().newAddress();
