@@ -44,11 +44,6 @@ public sealed interface TaskCommand extends WireMessage {
   record Withdraw(
       NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo, @Added @Nullable Boolean erasable)
       implements TaskCommand {
-    /** The withdrawal of a task whose content is stored unencrypted. */
-    public Withdraw(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo) {
-      this(body, cause, replyTo, null);
-    }
-
     /** The submission that is withdrawn. */
     Submit submission() {
       return new Submit(body, cause, replyTo, Boolean.TRUE.equals(erasable));

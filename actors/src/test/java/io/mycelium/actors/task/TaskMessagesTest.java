@@ -59,7 +59,7 @@ class TaskMessagesTest {
             new TaskCommand.KeepLog(1, Tasks.LOG, replyTo),
             new TaskCommand.AwaitEnd(replyTo),
             new TaskCommand.Retry(CAUSE, replyTo),
-            new TaskCommand.Withdraw(Tasks.search(), CAUSE, replyTo),
+            new TaskCommand.Withdraw(Tasks.search(), CAUSE, replyTo, null),
             new TaskCommand.Move(node(1), CAUSE, replyTo),
             new TaskCommand.Steer(SEARCH, 1, List.of(node(1)), true, replyTo),
             new TaskCommand.NodeEnded(1, 1, "lost", true),

@@ -19,7 +19,9 @@ final class WithdrawalTest {
 
   private static List<TaskEvent> withdraw(TaskState state, NetworkTask body, Cause cause) {
     return Withdrawal.events(
-        TASK, state, new TaskCommand.Withdraw(body, cause, TestInbox.<TaskReply>create().getRef()));
+        TASK,
+        state,
+        new TaskCommand.Withdraw(body, cause, TestInbox.<TaskReply>create().getRef(), null));
   }
 
   @Test

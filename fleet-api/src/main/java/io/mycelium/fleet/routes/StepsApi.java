@@ -52,12 +52,7 @@ public final class StepsApi {
       @Field("Empty if it was refused") String task,
       @Field(oneOf = "running ran reused failed") String state,
       @Field("Why a running item has no node yet") String reason)
-      implements ApiRecord {
-    /** An item without a reason. */
-    public StepItemFacts(String item, String task, String state) {
-      this(item, task, state, "");
-    }
-  }
+      implements ApiRecord {}
 
   private StepsApi() {}
 }

@@ -1,6 +1,5 @@
 package io.mycelium.machine.backup;
 
-import java.nio.file.InvalidPathException;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
@@ -11,6 +10,7 @@ import io.mycelium.machine.settings.NodeFolders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,6 +1,5 @@
 package io.mycelium.machine.journal;
 
-import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.persistence.JournalLocation;
@@ -11,7 +10,6 @@ import io.mycelium.persistence.StoredRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -58,8 +56,8 @@ public final class JournalLoss {
   /**
    * Whether the store that a machine accepts has lost events for which it was never held. A hold
    * covers the events that were seen before it began: had they been lost later, its record would be
-   * lost too. Without a guard, a store counts as rolled back if a node of the machine has run since then.
-   * No clock decides this: the nodes record the holds that they have seen.
+   * lost too. Without a guard, a store counts as rolled back if a node of the machine has run since
+   * then. No clock decides this: the nodes record the holds that they have seen.
    *
    * @param guard the store's, if it can tell whether it has an event
    */

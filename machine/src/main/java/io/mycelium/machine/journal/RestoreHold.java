@@ -1,24 +1,21 @@
 package io.mycelium.machine.journal;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import io.mycelium.machine.identity.PrivateFiles;
 import io.mycelium.distribution.DurableFile;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.List;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.PrivateFiles;
 import io.mycelium.persistence.SharedRecords;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.Optional;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The hold of a journal that has lost events. Its schedules, webhooks, workers and tokens may have

@@ -1,6 +1,5 @@
 package io.mycelium.machine.journal;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.mycelium.persistence.cassandra.CassandraServer;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.cassandra.CassandraStore;
 import io.mycelium.runtime.event.Openness;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +48,8 @@ final class CassandraBackupTest {
     JournalSettings limits = JournalSettings.defaults(temp.resolve("connection"));
 
     try (JournalStore store = new CassandraStore(settings, limits)) {
-      JournalLossTest.checkHolds(temp.resolve("fleet"), store.records(), store.guard().orElse(null));
+      JournalLossTest.checkHolds(
+          temp.resolve("fleet"), store.records(), store.guard().orElse(null));
     }
   }
 

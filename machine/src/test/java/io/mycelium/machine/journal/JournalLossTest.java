@@ -1,9 +1,5 @@
 package io.mycelium.machine.journal;
 
-import io.mycelium.persistence.SharedRecords;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.audit.proof.CheckpointFile;
@@ -11,6 +7,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.persistence.MemoryRecords;
 import io.mycelium.persistence.RollbackGuard;
+import io.mycelium.persistence.SharedRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +15,10 @@ import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Predicate;
 import org.assertj.core.api.SoftAssertions;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,9 +1,9 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ProblemCode;
+import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.RestoreHold;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -27,7 +27,9 @@ final class HoldWatch {
   private volatile boolean held = true;
   private volatile boolean known;
 
-  /** A watch that keeps the {@link RestoreHold#marker} current, and records the holds that it sees. */
+  /**
+   * A watch that keeps the {@link RestoreHold#marker} current, and records the holds that it sees.
+   */
   HoldWatch(RestoreHold hold, FleetDirectory machine) {
     this.hold = hold;
     this.machine = machine;

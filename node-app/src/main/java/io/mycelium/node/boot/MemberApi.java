@@ -179,7 +179,9 @@ final class MemberApi implements AutoCloseable {
         Stream.concat(ofMachine.stream(), StartGate.over(routes, started).stream()).toList();
     ArgumentGuard guard =
         new ArgumentGuard(
-            features.ports.secrets(), context.live().reading(LiveKeys::publicArguments), tokens::hasName);
+            features.ports.secrets(),
+            context.live().reading(LiveKeys::publicArguments),
+            tokens::hasName);
     return ApiWiring.start(
         listeners,
         context.self().keptPort(),
@@ -238,7 +240,10 @@ final class MemberApi implements AutoCloseable {
             proof.proof(),
             features.ports.secrets());
     List<Route> routes =
-        Stream.concat(SettingRoutes.over(settings, context.registry()).stream(), Routes.over(api).stream()).toList();
+        Stream.concat(
+                SettingRoutes.over(settings, context.registry()).stream(),
+                Routes.over(api).stream())
+            .toList();
     return NamedNodeRoutes.over(
         remote.start(StartGate.over(routes, started), betweenNodes()),
         context.names(),

@@ -1,11 +1,8 @@
 package io.mycelium.node.secret;
 
-import java.util.function.Predicate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -21,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -31,7 +29,8 @@ import java.util.stream.Stream;
  * @param publicNames the arguments that may have any value
  * @param isTokenName whether a text is the name of an API token
  */
-public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNames, Predicate<String> isTokenName) {
+public record ArgumentGuard(
+    FleetSecrets secrets, Supplier<Set<String>> publicNames, Predicate<String> isTokenName) {
   private static final String INPUT = "input";
 
   /** The same routes behind the check. */
@@ -105,7 +104,10 @@ public record ArgumentGuard(FleetSecrets secrets, Supplier<Set<String>> publicNa
   }
 
   private void check(String name, JsonNode value) {
-    new SecretArguments(publicNames.get(), secrets.credentials()::areIn, isTokenName.or(secrets.credentials()::hasName))
+    new SecretArguments(
+            publicNames.get(),
+            secrets.credentials()::areIn,
+            isTokenName.or(secrets.credentials()::hasName))
         .refusal(name, value)
         .ifPresent(
             refusal -> {

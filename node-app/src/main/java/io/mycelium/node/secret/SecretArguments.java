@@ -1,17 +1,17 @@
 package io.mycelium.node.secret;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import java.util.stream.IntStream;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import io.mycelium.fleet.api.Json;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.runtime.mask.Credentials;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**

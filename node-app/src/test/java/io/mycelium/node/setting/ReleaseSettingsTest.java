@@ -8,13 +8,13 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.SettingsApi;
 import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
-import io.mycelium.node.api.http.ComponentScope;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
+import io.mycelium.node.api.http.ComponentScope;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.fleet.api.Role;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 final class ReleaseSettingsTest {
   private static final Principal LIMITED = new Principal("team", Role.OPERATOR, List.of("app"), "");
   private static final List<String> KEYS = List.of("base:a", "apple:b", "app:c", "other:d");
-  private static final Map<String, String> NEEDS = Map.of("app", "lib", "lib", "base", "base", "lib");
+  private static final Map<String, String> NEEDS =
+      Map.of("app", "lib", "lib", "base", "base", "lib");
 
   private final ReleaseSettings settings =
       new ReleaseSettings(
@@ -38,7 +39,8 @@ final class ReleaseSettingsTest {
 
   private Resource changeOf(String key) {
     return Resource.of(
-        key, new SettingChangeFacts(KEYS.indexOf(key), Instant.EPOCH, "ada", "set", key, "all", "7"));
+        key,
+        new SettingChangeFacts(KEYS.indexOf(key), Instant.EPOCH, "ada", "set", key, "all", "7"));
   }
 
   @Test

@@ -76,7 +76,9 @@ final class Roster {
   record Condition(String problem, boolean restored, Position setAside) {
     static final Condition SOUND = new Condition("", false, Position.NONE);
 
-    /** Stands for the report that version 0.1.0 does not write. That version ignores token floors. */
+    /**
+     * Stands for the report that version 0.1.0 does not write. That version ignores token floors.
+     */
     static final Condition FIRST_VERSION =
         new Condition(
             "it runs advanced-consensus 0.1.0, which would repeat fencing tokens; update it there",

@@ -23,7 +23,8 @@ class RosterTest {
   void candidate_ofTheFirstVersion_foundsAndRecoversNoGroup_untilItIsUpdated() {
     Peer peer = new Peer(Peer.newId(NODE), "host:1");
     Store store = new Store();
-    String old = "{\"id\": \"%s\", \"address\": \"host:1\", \"leaving\": false}".formatted(peer.id());
+    String old =
+        "{\"id\": \"%s\", \"address\": \"host:1\", \"leaving\": false}".formatted(peer.id());
     var _ = store.put("raft/candidates/" + NODE.value(), old.getBytes(UTF_8), 0);
     Roster roster = new Roster(store);
     Charter first = Charter.first(List.of(peer), 1);

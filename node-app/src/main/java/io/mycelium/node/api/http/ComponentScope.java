@@ -1,6 +1,5 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.fleet.routes.SettingsApi;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
@@ -23,6 +22,7 @@ import io.mycelium.fleet.routes.Operation;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.SettingsApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.ViewsApi;
 import java.lang.ref.SoftReference;
