@@ -106,16 +106,22 @@ record DataFolder(Path data, String name) {
   }
 
   void walk(Visitor visitor) throws IOException {
-    DirectoryStream<Path> top = Files.newDirectoryStream(data);
+    SecureDirectoryStream<Path> top = openData();
     try {
-      if (!(top instanceof SecureDirectoryStream<Path> secure)) {
-        throw new IOException("the file system of %s can't be read safely".formatted(data));
-      }
-      walk(secure, Path.of(name), "", visitor);
+      walk(top, Path.of(name), "", visitor);
     } catch (DirectoryIteratorException e) {
       throw e.getCause();
     } finally {
       closeSoon(top);
+    }
+  }
+
+  private SecureDirectoryStream<Path> openData() throws IOException {
+    try (DirectoryStream<Path> top = Files.newDirectoryStream(data)) {
+      if (!(top instanceof SecureDirectoryStream<Path> secure)) {
+        throw new IOException("the file system of %s can't be read safely".formatted(data));
+      }
+      return secure.newDirectoryStream(Path.of("."));
     }
   }
 
