@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -134,16 +135,17 @@ record BundleFolder(Path path, DiskStep step) {
 
   /**
    * Writes the times without forcing them: losing them in a crash affects only the eviction order.
+   * Each load does this, so they are overwritten in place; ext4 flushes a file that replaces
+   * another.
    */
   void writeTimes(Times both) throws IOException {
-    AtomicFile.replace(
-        times(),
-        draft -> {
-          step.before("write times");
-          Files.writeString(
-              draft, both.since().toEpochMilli() + " " + both.lastUsed().toEpochMilli() + "\n");
-          step.before("move times");
-        });
+    byte[] line =
+        (both.since().toEpochMilli() + " " + both.lastUsed().toEpochMilli() + "\n").getBytes(UTF_8);
+    step.before("write times");
+    try (RandomAccessFile file = new RandomAccessFile(times().toFile(), "rw")) {
+      file.write(line);
+      file.setLength(line.length);
+    }
   }
 
   /** The hidden folder in which this one is prepared; a start deletes leftover drafts. */
