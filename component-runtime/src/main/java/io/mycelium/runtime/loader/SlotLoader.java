@@ -48,6 +48,7 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
   }
 
   private static final String API = Component.class.getPackageName();
+  private static final Map<String, ClassLoader> BORROWED_BY_CLASS_PATHS = borrowedByClassPaths();
 
   private final List<ModuleReference> classPath = new CopyOnWriteArrayList<>();
   private final Map<String, ModuleReference> modules = new ConcurrentHashMap<>();
@@ -72,8 +73,7 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
     this.borrowed = Map.copyOf(borrowed);
   }
 
-  /** A loader whose classes come from these jars, in this order, into its unnamed module. */
-  public static SlotLoader ofClassPath(String name, List<Path> jars) {
+  private static Map<String, ClassLoader> borrowedByClassPaths() {
     ClassLoader api = Component.class.getClassLoader();
     Map<String, ClassLoader> borrowed = new HashMap<>();
     for (Module module : ModuleLayer.boot().modules()) {
@@ -83,7 +83,12 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
     }
     borrowed.put(API, api);
     borrowed.put(API + ".json", api);
-    SlotLoader loader = new SlotLoader(name, Map.of(), borrowed);
+    return Map.copyOf(borrowed);
+  }
+
+  /** A loader whose classes come from these jars, in this order, into its unnamed module. */
+  public static SlotLoader ofClassPath(String name, List<Path> jars) {
+    SlotLoader loader = new SlotLoader(name, Map.of(), BORROWED_BY_CLASS_PATHS);
     for (Path jar : jars) {
       ModuleReference entry = new ClassPathJar(loader.classPath.size(), jar);
       loader.classPath.add(entry);
