@@ -41,14 +41,24 @@ final class ByteSink {
 
   /** Writes a text's exact characters, even those that no character encoding accepts. */
   ByteSink text(String text) {
-    boolean wide = text.chars().anyMatch(each -> each > MAX_LATIN);
+    boolean wide = isWide(text);
     var _ = flag(wide).whole(text.length());
     if (wide) {
       var _ = region((long) Character.BYTES * text.length()).asCharBuffer().put(text);
     } else {
-      var _ = region(text.length()).put(text.getBytes(StandardCharsets.ISO_8859_1));
+      int at = room(text.length());
+      System.arraycopy(text.getBytes(StandardCharsets.ISO_8859_1), 0, bytes, at, text.length());
     }
     return this;
+  }
+
+  private static boolean isWide(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > MAX_LATIN) {
+        return true;
+      }
+    }
+    return false;
   }
 
   ByteSink bytes(byte[] value) {

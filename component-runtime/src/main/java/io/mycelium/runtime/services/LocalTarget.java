@@ -5,14 +5,15 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The implementation of a contract in this JVM, called on threads of its slot. */
+/** The implementation of a contract in this JVM. */
 public final class LocalTarget implements Target {
   /** Starts threads of the slot. */
   @FunctionalInterface
@@ -25,11 +26,18 @@ public final class LocalTarget implements Target {
     Thread start(String name, Runnable body);
   }
 
+  private static final ServiceAnswer NO_METHOD =
+      new ServiceAnswer.Failed(
+          "it has no such method with these parameters in its version of the contract");
+
   private final Threads threads;
   private final Function<Throwable, String> failureText;
   private volatile @Nullable Held held;
 
-  private record Held(Class<?> contract, Object implementation) {}
+  private record Held(Class<?> contract, Object implementation, Map<Signature, Method> methods) {}
+
+  /** A method as a call names it; no class is looked up by a received name. */
+  private record Signature(String method, List<String> parameters) {}
 
   /**
    * @param contract the slot's copy of it
@@ -40,7 +48,13 @@ public final class LocalTarget implements Target {
       Object implementation,
       Threads threads,
       Function<Throwable, String> failureText) {
-    held = new Held(contract, implementation);
+    Map<Signature, Method> methods = new HashMap<>();
+    for (Method each : contract.getMethods()) {
+      if (!Modifier.isStatic(each.getModifiers())) {
+        methods.putIfAbsent(new Signature(each.getName(), names(each.getParameterTypes())), each);
+      }
+    }
+    held = new Held(contract, implementation, methods);
     this.threads = threads;
     this.failureText = failureText;
   }
@@ -52,18 +66,16 @@ public final class LocalTarget implements Target {
       end.accept(new ServiceAnswer.Untaken());
       return () -> {};
     }
-    Optional<Method> method = method(open.contract(), call);
-    if (method.isEmpty()) {
-      end.accept(
-          new ServiceAnswer.Failed(
-              "it has no such method with these parameters in its version of the contract"));
+    Method method = method(open, call);
+    if (method == null) {
+      end.accept(NO_METHOD);
       return () -> {};
     }
     try {
       Thread thread =
           threads.start(
-              "call " + method.get().getName(),
-              () -> end.accept(answer(open, method.get(), call.arguments())));
+              "call " + method.getName(),
+              () -> end.accept(answer(open, method, call.arguments(), false)));
       return thread::interrupt;
     } catch (RejectedExecutionException unloads) {
       end.accept(new ServiceAnswer.Untaken());
@@ -71,21 +83,38 @@ public final class LocalTarget implements Target {
     }
   }
 
-  /** The method with this name and these types; no class is looked up by a received name. */
-  private static Optional<Method> method(Class<?> contract, ServiceCall call) {
-    return Arrays.stream(contract.getMethods())
-        .filter(each -> !Modifier.isStatic(each.getModifiers()))
-        .filter(each -> each.getName().equals(call.method()))
-        .filter(each -> names(each.getParameterTypes()).equals(call.parameters()))
-        .findFirst();
+  /** Makes a call on the current thread, which has the slot's context class loader meanwhile. */
+  ServiceAnswer callDirectly(ServiceCall call) {
+    Held open = held;
+    if (open == null) {
+      return new ServiceAnswer.Untaken();
+    }
+    Method method = method(open, call);
+    if (method == null) {
+      return NO_METHOD;
+    }
+    Thread caller = Thread.currentThread();
+    ClassLoader before = caller.getContextClassLoader();
+    caller.setContextClassLoader(open.contract().getClassLoader());
+    try {
+      return answer(open, method, call.arguments(), true);
+    } finally {
+      caller.setContextClassLoader(before);
+    }
+  }
+
+  private static @Nullable Method method(Held open, ServiceCall call) {
+    return open.methods().get(new Signature(call.method(), call.parameters()));
   }
 
   /** The types of parameters as a {@link ServiceCall} names them. */
   static List<String> names(Class<?>[] types) {
-    return Arrays.stream(types).map(Class::getName).toList();
+    String[] names = new String[types.length];
+    Arrays.setAll(names, i -> types[i].getName());
+    return List.of(names);
   }
 
-  private ServiceAnswer answer(Held open, Method method, byte[] bytes) {
+  private ServiceAnswer answer(Held open, Method method, byte[] bytes, boolean isDirect) {
     @Nullable Object[] arguments;
     try {
       arguments = ValueReader.arguments(open.contract(), method, bytes);
@@ -98,11 +127,25 @@ public final class LocalTarget implements Target {
       Object result = method.invoke(open.implementation(), arguments);
       return new ServiceAnswer.Returned("", ValueWriter.result(open.contract(), result));
     } catch (InvocationTargetException e) {
-      return new ServiceAnswer.Failed(failureText.apply(e.getCause() == null ? e : e.getCause()));
+      Throwable thrown = ValueReader.thrown(e);
+      if (isDirect && isInterrupt(thrown)) {
+        // The caller gets no such exception, and must still see its interrupt.
+        Thread.currentThread().interrupt();
+      }
+      return new ServiceAnswer.Failed(failureText.apply(thrown));
     } catch (IllegalArgumentException e) {
       return new ServiceAnswer.Failed("its answer: " + e.getMessage());
     } catch (Throwable e) {
       return new ServiceAnswer.Failed(failureText.apply(e));
+    }
+  }
+
+  private static boolean isInterrupt(Throwable thrown) {
+    try {
+      return thrown instanceof InterruptedException
+          || thrown.getCause() instanceof InterruptedException;
+    } catch (Throwable brokenGetCause) {
+      return false;
     }
   }
 

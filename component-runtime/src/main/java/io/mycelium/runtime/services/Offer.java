@@ -6,6 +6,7 @@ import io.mycelium.runtime.lease.LeasedSlot;
 import io.mycelium.runtime.lease.SlotHandle;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,8 +24,8 @@ public final class Offer implements Registration {
       Comparator.comparing((Offer offer) -> offer.provider.version())
           .thenComparingLong(offer -> offer.provider.generation());
 
-  private static final ServiceAnswer UNLOADED =
-      new ServiceAnswer.Failed("it was withdrawn before it answered");
+  private static final String WITHDRAWN = "it was withdrawn before it answered";
+  private static final ServiceAnswer UNLOADED = new ServiceAnswer.Failed(WITHDRAWN);
 
   private final Contract service;
   private final Provider provider;
@@ -33,6 +34,7 @@ public final class Offer implements Registration {
   private final Consumer<? super Offer> withdrawn;
   private final LeasedSlot uses = new LeasedSlot(Services.MAX_CALLS);
   private final Set<Open> open = ConcurrentHashMap.newKeySet();
+  private final Map<Thread, DirectCall> direct = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /**
@@ -72,6 +74,7 @@ public final class Offer implements Registration {
     closed = true;
     target.close();
     open.forEach(call -> call.tell(UNLOADED));
+    direct.values().forEach(call -> call.interrupt(WITHDRAWN));
   }
 
   /** A call that has not returned. */
@@ -121,11 +124,7 @@ public final class Offer implements Registration {
       throws InterruptedException {
     SlotHandle handle = uses.take();
     if (handle == null) {
-      end.accept(
-          uses.isRevoked()
-              ? new ServiceAnswer.Untaken()
-              : new ServiceAnswer.Failed(
-                  "it has reached its limit of %d concurrent calls".formatted(Services.MAX_CALLS)));
+      end.accept(noRoom());
       return () -> {};
     }
     Open running = new Open(handle, end);
@@ -147,6 +146,46 @@ public final class Offer implements Registration {
     }
   }
 
+  private ServiceAnswer noRoom() {
+    return uses.isRevoked()
+        ? new ServiceAnswer.Untaken()
+        : new ServiceAnswer.Failed(
+            "it has reached its limit of %d concurrent calls".formatted(Services.MAX_CALLS));
+  }
+
+  /** Calls on the current thread, if the implementation is in this JVM. */
+  ServiceAnswer callDirectly(ServiceCall call, Duration limit) {
+    if (!(target instanceof LocalTarget local)) {
+      return call(call, limit);
+    }
+    try (SlotHandle handle = uses.take()) {
+      if (handle == null) {
+        return named(call, noRoom());
+      }
+      DirectCall running = new DirectCall();
+      // Registered first: either a close sees this call, or this call sees the closed target.
+      direct.put(Thread.currentThread(), running);
+      try {
+        return named(call, running.run(local, call));
+      } finally {
+        direct.remove(Thread.currentThread());
+      }
+    }
+  }
+
+  /** Interrupts the direct calls that have run for longer than the limit. */
+  void interruptOverdue(Duration limit) {
+    for (DirectCall call : direct.values()) {
+      if (System.nanoTime() - call.begunNanos() > limit.toNanos()) {
+        call.interrupt(overdue(limit));
+      }
+    }
+  }
+
+  private static String overdue(Duration limit) {
+    return "took longer than %s and was interrupted".formatted(limit);
+  }
+
   /** Calls and waits; a thread that is interrupted stays so. */
   ServiceAnswer call(ServiceCall call, Duration limit) {
     CompletableFuture<ServiceAnswer> answer = new CompletableFuture<>();
@@ -158,7 +197,7 @@ public final class Offer implements Registration {
       return named(call, answer.get(left, TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
       interrupt(running);
-      return failed(call, "took longer than %s and was interrupted".formatted(limit));
+      return failed(call, overdue(limit));
     } catch (InterruptedException e) {
       interrupt(running);
       Thread.currentThread().interrupt();

@@ -2,10 +2,10 @@ package io.mycelium.runtime.services;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -16,7 +16,9 @@ public final class ServiceExchange implements ServiceEndpoint {
   private final ServiceLimits limits;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition offered = lock.newCondition();
-  private final Map<String, List<Offer>> offers = new HashMap<>();
+
+  /** Changed under the lock, and read without it, so that calls do not wait for each other. */
+  private final Map<String, List<Offer>> offers = new ConcurrentHashMap<>();
 
   /** An exchange without offers. */
   public ServiceExchange(ServiceLimits limits) {
@@ -28,7 +30,7 @@ public final class ServiceExchange implements ServiceEndpoint {
     Offer offer = new Offer(service, provider, target, this::withdrawn);
     lock.lock();
     try {
-      offers.computeIfAbsent(service.name(), none -> new ArrayList<>()).add(offer);
+      offers.computeIfAbsent(service.name(), none -> new CopyOnWriteArrayList<>()).add(offer);
       offered.signalAll();
     } finally {
       lock.unlock();
@@ -51,19 +53,38 @@ public final class ServiceExchange implements ServiceEndpoint {
 
   @Override
   public List<Contract> missing(List<Contract> required) {
-    lock.lock();
-    try {
-      return required.stream().filter(service -> newest(service, _ -> true).isEmpty()).toList();
-    } finally {
-      lock.unlock();
-    }
+    return required.stream().filter(service -> newest(service, _ -> true) == null).toList();
   }
 
-  /** The newest offer; the lock is held. */
-  private Optional<Offer> newest(Contract required, Predicate<Provider> among) {
-    return offers.getOrDefault(required.name(), List.of()).stream()
-        .filter(offer -> offer.service().satisfies(required) && among.test(offer.provider()))
-        .max(Offer.BY_AGE);
+  private @Nullable Offer newest(Contract required, Predicate<Provider> among) {
+    Offer newest = null;
+    for (Offer offer : offers.getOrDefault(required.name(), List.of())) {
+      if (among.test(offer.provider())
+          && offer.service().satisfies(required)
+          && (newest == null || Offer.BY_AGE.compare(offer, newest) > 0)) {
+        newest = offer;
+      }
+    }
+    return newest;
+  }
+
+  /**
+   * Makes a call on the current thread. Its time limit holds only as far as {@link
+   * #interruptOverdue} is called, and the provider obeys the interrupt.
+   *
+   * @return {@link ServiceAnswer.Untaken} if nothing was called, and {@link #call} must decide
+   */
+  public ServiceAnswer callDirectly(
+      Contract required, Predicate<Provider> among, ServiceCall call) {
+    Offer offer = newest(required, among);
+    return offer == null || Thread.currentThread().isInterrupted()
+        ? new ServiceAnswer.Untaken()
+        : offer.callDirectly(call, limits.call());
+  }
+
+  /** Interrupts the direct calls whose time is over. */
+  public void interruptOverdue() {
+    offers.values().forEach(all -> all.forEach(offer -> offer.interruptOverdue(limits.call())));
   }
 
   @Override
@@ -107,13 +128,20 @@ public final class ServiceExchange implements ServiceEndpoint {
   /** The newest offer; none when there was none in time. */
   private Bound bind(Contract required, Predicate<Provider> among, long waitNanos)
       throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    Offer offer = newest(required, among);
+    if (offer != null) {
+      return new Bound(offer, waitNanos);
+    }
     long left = waitNanos;
     lock.lockInterruptibly();
     try {
       while (true) {
-        Optional<Offer> offer = newest(required, among);
-        if (offer.isPresent() || left <= 0) {
-          return new Bound(offer.orElse(null), left);
+        offer = newest(required, among);
+        if (offer != null || left <= 0) {
+          return new Bound(offer, left);
         }
         left = offered.awaitNanos(left);
       }

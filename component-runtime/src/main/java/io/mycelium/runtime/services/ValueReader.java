@@ -82,7 +82,8 @@ final class ValueReader {
   }
 
   private static @Nullable Object fitting(Class<?> wanted, @Nullable Object value) {
-    Class<?> boxed = MethodType.methodType(wanted).wrap().returnType();
+    Class<?> boxed =
+        wanted.isPrimitive() ? MethodType.methodType(wanted).wrap().returnType() : wanted;
     boolean fits = value == null ? !wanted.isPrimitive() : boxed.isInstance(value);
     if (!fits) {
       throw new IllegalArgumentException(

@@ -34,7 +34,7 @@ public final class EndingThreads {
   }
 
   private static List<Thread> of(SlotLoader loader) {
-    return Thread.getAllStackTraces().entrySet().stream()
+    return UnloadSweep.stacks().entrySet().stream()
         .filter(each -> belongs(loader, each.getKey(), each.getValue()))
         .map(Map.Entry::getKey)
         .toList();

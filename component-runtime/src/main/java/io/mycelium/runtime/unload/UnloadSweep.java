@@ -1,6 +1,7 @@
 package io.mycelium.runtime.unload;
 
 import io.mycelium.runtime.loader.SlotLoader;
+import io.mycelium.runtime.services.DirectCall;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -11,6 +12,7 @@ import java.util.ResourceBundle;
 import java.util.Set;
 import javax.management.JMException;
 import javax.management.MBeanServer;
+import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +45,9 @@ public final class UnloadSweep {
 
   /** Interrupts the component's threads; frees all others from its loader. */
   private void threads() {
-    interruptThreadsOf(Set.of(loader.getName()));
-    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+    Map<Thread, StackTraceElement[]> stacks = stacks();
+    interruptThreadsOf(Set.of(loader.getName()), stacks);
+    for (Thread thread : stacks.keySet()) {
       // Threads of a component's own class may throw when they are asked for their loader.
       if (isOurs(thread)) {
         thread.interrupt();
@@ -55,22 +58,37 @@ public final class UnloadSweep {
     }
   }
 
+  /** The platform threads, without those that an application has lent for a direct call. */
+  static Map<Thread, StackTraceElement[]> stacks() {
+    Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
+    stacks.values().removeIf(DirectCall::isIn);
+    return stacks;
+  }
+
   /** Interrupts every platform thread in code of these class loaders. */
   static void interruptThreadsOf(Set<String> loaderNames) {
-    Thread.getAllStackTraces()
-        .forEach(
-            (thread, frames) -> {
-              for (StackTraceElement frame : frames) {
-                String name = frame.getClassLoaderName();
-                if (name != null && loaderNames.contains(name)) {
-                  thread.interrupt();
-                  return;
-                }
-              }
-            });
+    interruptThreadsOf(loaderNames, stacks());
+  }
+
+  private static void interruptThreadsOf(
+      Set<String> loaderNames, Map<Thread, StackTraceElement[]> stacks) {
+    stacks.forEach(
+        (thread, frames) -> {
+          for (StackTraceElement frame : frames) {
+            String name = frame.getClassLoaderName();
+            if (name != null && loaderNames.contains(name)) {
+              thread.interrupt();
+              return;
+            }
+          }
+        });
   }
 
   private void mBeans() {
+    // Creating the platform's server takes long, and starts the JDK's logging in an application.
+    if (MBeanServerFactory.findMBeanServer(null).isEmpty()) {
+      return;
+    }
     MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     for (ObjectName name : server.queryNames(null, null)) {
       unregister(server, name);
