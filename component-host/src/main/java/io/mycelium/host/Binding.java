@@ -106,6 +106,12 @@ final class Binding implements Holder {
   Optional<ServiceAnswer> call(Contract contract, ServiceCall call) {
     requireContract(contract.name());
     Predicate<Provider> own = main().provider()::equals;
+    if (main().started().takesDirectCalls()) {
+      ServiceAnswer direct = services.callDirectly(contract, own, call);
+      if (!(direct instanceof ServiceAnswer.Untaken)) {
+        return Optional.of(direct);
+      }
+    }
     ServiceAnswer answer = services.call(contract, own, Duration.ZERO, CONSUMER, call);
     if (!(answer instanceof ServiceAnswer.Unavailable)) {
       return Optional.of(answer);

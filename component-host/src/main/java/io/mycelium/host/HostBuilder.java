@@ -29,6 +29,7 @@ public final class HostBuilder {
 
   private final List<SourceSettings> sources = new ArrayList<>();
   private final Set<ComponentId> isolated = new HashSet<>();
+  private final Set<ComponentId> calledDirectly = new HashSet<>();
   private final Map<ComponentId, Map<String, String>> configurations = new HashMap<>();
   private final List<Consumer<? super HostEvent>> listeners = new ArrayList<>();
   private @Nullable KeyId root;
@@ -184,6 +185,16 @@ public final class HostBuilder {
     return this;
   }
 
+  /**
+   * Runs the calls of a component on their caller's thread, which is many times faster. A call that
+   * ignores interrupts then blocks its caller beyond {@link #callTimeout}. It has no effect on a
+   * release that runs in a process, or whose classes use {@link ThreadLocal}.
+   */
+  public HostBuilder directCalls(String component) {
+    calledDirectly.add(new ComponentId(component));
+    return this;
+  }
+
   /** The settings that a component reads from its context's {@code configuration()}. */
   public HostBuilder configuration(String component, Map<String, String> values) {
     configurations.put(new ComponentId(component), HeldConfiguration.checked(values));
@@ -219,6 +230,7 @@ public final class HostBuilder {
                 grace, refresh, acquire, start, call, drain, unload, collections),
             new HostSettings.Limits(memoryBytes, diskBytes, keptVersions),
             Set.copyOf(isolated),
+            Set.copyOf(calledDirectly),
             Map.copyOf(configurations),
             takesHeapDumps);
     return ComponentHost.start(settings, List.copyOf(listeners));

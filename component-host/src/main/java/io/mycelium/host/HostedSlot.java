@@ -65,6 +65,7 @@ final class HostedSlot {
   private final Thread loader;
   private final List<Consumer<? super DownloadProgress>> watchers = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> halted = new CompletableFuture<>();
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
   private volatile @Nullable Started started;
   private volatile LoadStage stage = LoadStage.FETCH;
@@ -72,8 +73,16 @@ final class HostedSlot {
   /** The memory that counts while the slot loads, and after it has leaked. */
   private volatile long assumedBytes;
 
-  /** A started component, with the names of the contracts and operations that it declares. */
-  record Started(LoadedSlot component, Set<String> contracts, Set<String> operations) {}
+  /**
+   * A started component, with the names of the contracts and operations that it declares.
+   *
+   * @param takesDirectCalls whether its calls run on their caller's thread
+   */
+  record Started(
+      LoadedSlot component,
+      Set<String> contracts,
+      Set<String> operations,
+      boolean takesDirectCalls) {}
 
   /**
    * @param earlier completes when the slots that are being unloaded have stopped
@@ -126,6 +135,11 @@ final class HostedSlot {
   CompletableFuture<?> ready(Consumer<? super DownloadProgress> watcher) {
     watchers.add(watcher);
     return ready;
+  }
+
+  /** Completes when the component has stopped; its files are deleted next. */
+  CompletableFuture<?> halted() {
+    return halted;
   }
 
   /** Completes when the component has stopped and its files are given up; the proof comes later. */
@@ -199,6 +213,7 @@ final class HostedSlot {
         parts.disk().extract(wanted, verified, folder.resolve("code")).stream()
             .filter(file -> file.toString().endsWith(isolation.codeSuffix()))
             .toList();
+    boolean takesDirectCalls = isolation == Isolation.LAYER && takesDirectCalls(code);
     instance.requireAllowed(this);
     Started loaded =
         new Started(
@@ -206,7 +221,8 @@ final class HostedSlot {
             manifest.provides().stream()
                 .map(Service::contract)
                 .collect(Collectors.toUnmodifiableSet()),
-            manifest.operations().keySet());
+            manifest.operations().keySet(),
+            takesDirectCalls);
     started = loaded;
     assumedBytes = 0;
     instance.loaded(
@@ -219,6 +235,20 @@ final class HostedSlot {
                 : "the application asks for it",
         Duration.ofNanos(System.nanoTime() - begun));
     return loaded;
+  }
+
+  private boolean takesDirectCalls(List<Path> jars) {
+    if (!parts.settings().calledDirectly().contains(wanted.component())) {
+      return false;
+    }
+    Optional<String> user = ThreadLocalUse.in(jars);
+    user.ifPresent(
+        file ->
+            LOG.warn(
+                "{} gets no direct calls, since {} uses ThreadLocal, whose values would stay on your threads: publish a release without it, or remove directCalls",
+                this,
+                file));
+    return user.isEmpty();
   }
 
   private Isolation isolation(Manifest manifest) {
@@ -336,6 +366,7 @@ final class HostedSlot {
   }
 
   private void cleanUp() {
+    halted.complete(true);
     try {
       FileTree.delete(folder);
     } catch (IOException e) {

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -93,7 +94,8 @@ final class Instance {
       Wanted wanted =
           new Wanted(component, version, root, generation, state.conduct(version).isolation());
       HostedSlot slot =
-          new HostedSlot(this, parts, wanted, stopped(each -> !isWorkingOrLoading(each)));
+          new HostedSlot(
+              this, parts, wanted, all(each -> !isWorkingOrLoading(each), HostedSlot::halted));
       slots.put(generation, slot);
       slot.begin();
     } else if (event instanceof ComponentEvent.UnloadStarted unload) {
@@ -125,11 +127,13 @@ final class Instance {
   }
 
   private CompletableFuture<?> stopped(Predicate<HostedSlot> which) {
+    return all(which, HostedSlot::stopped);
+  }
+
+  private CompletableFuture<?> all(
+      Predicate<HostedSlot> which, Function<HostedSlot, CompletableFuture<?>> step) {
     return CompletableFuture.allOf(
-        slots.values().stream()
-            .filter(which)
-            .map(HostedSlot::stopped)
-            .toArray(CompletableFuture<?>[]::new));
+        slots.values().stream().filter(which).map(step).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Leases a version, and waits for its load if it needs one. */

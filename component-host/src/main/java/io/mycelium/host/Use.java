@@ -74,7 +74,9 @@ final class Use {
     if (!wasUsed) {
       wasUsed = true;
     }
-    users.decrementAndGet();
+    if (users.decrementAndGet() == 0 && parts.settings().times().grace().isZero()) {
+      var _ = retire("idle");
+    }
   }
 
   /** A binding on which a lease may begin; blocks while it is loaded. The caller has entered. */

@@ -121,7 +121,9 @@ final class Uses {
         byRequest.values().stream().map(Use::followLog).toArray(CompletableFuture<?>[]::new));
   }
 
+  /** Ends the direct calls and the graces whose time is over. */
   void sweep() {
+    parts.services().interruptOverdue();
     long now = System.nanoTime();
     byRequest.values().forEach(use -> use.sweep(now));
     byRequest.values().removeIf(Use::isRetired);

@@ -12,6 +12,7 @@ import io.mycelium.distribution.source.ReleaseFolder;
 import io.mycelium.distribution.source.StatementFile;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.host.sample.Greeter;
+import io.mycelium.host.sample.Memory;
 import io.mycelium.host.sample.Sample;
 import io.mycelium.host.sample.Speller;
 import io.mycelium.runtime.loader.ClassPathIndex;
@@ -136,6 +137,9 @@ final class Publisher {
       for (Class<?> type :
           List.of(Sample.class, Greeter.class, Greeter.Greeting.class, Speller.class)) {
         add(out, type, "");
+      }
+      if (traits.contains("remembers")) {
+        add(out, Memory.class, "");
       }
       out.putNextEntry(new JarEntry("traits.txt"));
       out.write(traits.getBytes(StandardCharsets.UTF_8));

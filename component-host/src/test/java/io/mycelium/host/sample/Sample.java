@@ -60,6 +60,7 @@ public final class Sample implements Component, Greeter, Speller {
             Runtime.getRuntime().halt(3);
             yield "";
           }
+          case "thread" -> thread();
           case "pid" -> Long.toString(ProcessHandle.current().pid());
           case "module" -> String.valueOf(Sample.class.getModule().getName());
           case "messaging" -> own.messaging().toString();
@@ -71,6 +72,17 @@ public final class Sample implements Component, Greeter, Speller {
                       : name);
         };
     return new Greeting(own.component().value(), own.version().toString(), text);
+  }
+
+  private String thread() {
+    if (traits.contains("remembers")) {
+      Memory.keep(this);
+    }
+    Thread current = Thread.currentThread();
+    return "%s, own loader: %s"
+        .formatted(
+            current.getName(),
+            Sample.class.getClassLoader().equals(current.getContextClassLoader()));
   }
 
   /** Waits until the file {@code go} is in the data directory. */
