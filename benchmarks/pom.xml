@@ -21,6 +21,8 @@
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
+    <!-- Runs only in the JVMs that the benchmark 'host' starts. -->
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-host</artifactId><scope>provided</scope></dependency>
     <!-- For its queue of events. The copy in target/lib also serves ./mycelium simulate. -->
     <dependency><groupId>io.mycelium</groupId><artifactId>simulation</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>

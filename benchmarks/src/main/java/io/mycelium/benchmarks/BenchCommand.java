@@ -8,6 +8,7 @@ import io.mycelium.benchmarks.component.TaskBench;
 import io.mycelium.benchmarks.component.TiersBench;
 import io.mycelium.benchmarks.component.UnloadBench;
 import io.mycelium.benchmarks.consensus.ConsensusBench;
+import io.mycelium.benchmarks.host.HostBench;
 import io.mycelium.benchmarks.infrastructure.NetworkBench;
 import io.mycelium.benchmarks.infrastructure.StorageBench;
 import io.mycelium.benchmarks.infrastructure.VmBench;
@@ -58,6 +59,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new AcquireBench(program))
         .addSubcommand(new LoadBench(program))
         .addSubcommand(new UnloadBench())
+        .addSubcommand(new HostBench())
         .addSubcommand(new TiersBench())
         .addSubcommand(new NeighbourBench())
         .addSubcommand(new DensityBench())

@@ -23,7 +23,7 @@ public final class BenchRun {
 
   /** Rows that count faults, which no machine excuses. */
   private static final String FAULTS =
-      "leaked class loaders|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain"
+      "leaked class loaders|failed calls|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain"
           + "|leases ended before the restart|failed requests during .*|.*: work repeated";
 
   /** Differences and counts, which need not be positive. */

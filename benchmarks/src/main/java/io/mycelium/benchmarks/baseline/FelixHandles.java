@@ -36,6 +36,17 @@ public final class FelixHandles implements HandleBaseline {
       }
 
       @Override
+      public void lookUpAndGiveBack(int times) {
+        for (int i = 0; i < times; i++) {
+          ServiceReference<Runnable> found = context.getServiceReference(Runnable.class);
+          if (context.getService(found) == null) {
+            throw new IllegalStateException("the service is gone");
+          }
+          context.ungetService(found);
+        }
+      }
+
+      @Override
       public void close() {
         FelixFrameworks.stop(framework);
       }

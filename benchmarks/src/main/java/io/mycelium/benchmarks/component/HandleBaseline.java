@@ -16,6 +16,11 @@ public interface HandleBaseline {
     /** Takes a handle and gives it back, so many times on the calling thread. */
     void takeAndGiveBack(int times);
 
+    /** The same, where each handle is first looked up by its name. */
+    default void lookUpAndGiveBack(int times) {
+      takeAndGiveBack(times);
+    }
+
     @Override
     void close();
   }
