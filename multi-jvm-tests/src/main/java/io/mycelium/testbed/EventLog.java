@@ -58,19 +58,36 @@ public final class EventLog implements AutoCloseable {
     }
   }
 
+  /** The events of one type, such as {@code fleet.node-lost}, in log order. */
+  public List<LoggedEvent> ofType(String type) {
+    return events("").stream().filter(event -> event.type().equals(type)).toList();
+  }
+
+  /** Waits for an event of this type that meets the condition, and returns the first one. */
+  public LoggedEvent await(String type, Predicate<LoggedEvent> wanted) {
+    return Waiting.awaitPresent(
+        "a matching event " + type,
+        Waiting.LIMIT,
+        () -> ofType(type).stream().filter(wanted).findFirst());
+  }
+
+  private List<LoggedEvent> ofEntity(String id) {
+    return events(id).stream().filter(event -> event.entity().equals(id)).toList();
+  }
+
   /** The events of one task. */
   public List<LoggedEvent> ofTask(String task) {
-    return events("Task|" + task);
+    return ofEntity("Task|" + task);
   }
 
   /** The events of one instance. */
   public List<LoggedEvent> ofInstance(FleetNode node, String component) {
-    return events("Component|" + node.id() + "/" + component);
+    return ofEntity("Component|" + node.id() + "/" + component);
   }
 
   /** The events of one instance on a host. */
   public List<LoggedEvent> ofInstance(HostNode node, String component) {
-    return events("Component|" + node.id() + "/" + component);
+    return ofEntity("Component|" + node.id() + "/" + component);
   }
 
   /** The download evidence that a node's instance recorded when it cached this version. */

@@ -41,8 +41,10 @@ public final class Fleet implements AutoCloseable {
 
   static Path home() {
     String home = System.getProperty("mycelium.home");
-    if (home == null) {
-      throw new FleetException("the program was not found: set -Dmycelium.home=DIRECTORY");
+    if (home == null || !Files.isRegularFile(Verbs.launcherIn(Path.of(home)))) {
+      throw new FleetException(
+          "the system property mycelium.home is %s: set it to the unpacked archive of Mycelium, which has bin/mycelium, or to a built checkout"
+              .formatted(home == null ? "not set" : "'" + home + "'"));
     }
     return Path.of(home).toAbsolutePath().normalize();
   }
@@ -72,6 +74,7 @@ public final class Fleet implements AutoCloseable {
         throw new FleetException("%d nodes are not ready: %s".formatted(plan.nodes(), output));
       }
       plan.components().forEach(fleet.publisher::publish);
+      plan.folders().forEach(fleet.publisher::publish);
       return fleet;
     } catch (RuntimeException e) {
       FleetException failed = new FleetException(fleet.logs(), e);
@@ -158,6 +161,11 @@ public final class Fleet implements AutoCloseable {
   /** A client for the fleet's tasks. */
   public Tasks tasks() {
     return new Tasks(() -> anyReady().api());
+  }
+
+  /** The roles of the nodes. */
+  public Roles<FleetNode> roles() {
+    return new Roles<>(() -> anyReady().api(), this::openLog, verbs, this::nodeOfId, FleetNode::id);
   }
 
   /** Opens the event log, which is read without asking any node; the caller closes it. */

@@ -20,12 +20,20 @@ import java.util.Map;
  * @param nodes the number of nodes
  * @param settings the operator's settings, by key
  * @param components the retention of each first-party component to sign and publish, by name
+ * @param folders the test's own components, which are published after those, in this order
  */
-public record FleetPlan(int nodes, Map<String, String> settings, Map<String, String> components) {
-  /** Copies the maps. */
+public record FleetPlan(
+    int nodes, Map<String, String> settings, Map<String, String> components, List<Path> folders) {
+  /** Copies the collections. */
   public FleetPlan {
     settings = Map.copyOf(settings);
     components = Map.copyOf(components);
+    folders = List.copyOf(folders);
+  }
+
+  /** A plan without components of the test's own. */
+  public FleetPlan(int nodes, Map<String, String> settings, Map<String, String> components) {
+    this(nodes, settings, components, List.of());
   }
 
   /** Defaults that verify unloads quickly and prevent downloads that the test did not cause. */
@@ -39,17 +47,26 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
 
   /** A copy with this number of nodes. */
   public FleetPlan withNodes(int count) {
-    return new FleetPlan(count, settings, components);
+    return new FleetPlan(count, settings, components, folders);
   }
 
   /** A copy with one more setting in {@code mycelium.conf}. */
   public FleetPlan withSetting(String key, String value) {
-    return new FleetPlan(nodes, with(settings, key, value), components);
+    return new FleetPlan(nodes, with(settings, key, value), components, folders);
   }
 
   /** A copy that publishes one more component, for example {@code network-services}. */
   public FleetPlan publishing(String component, String retention) {
-    return new FleetPlan(nodes, settings, with(components, component, retention));
+    return new FleetPlan(nodes, settings, with(components, component, retention), folders);
+  }
+
+  /**
+   * A copy that also publishes a component of your own, as {@link Publisher#publish(Path)} does.
+   */
+  public FleetPlan publishing(Path folder) {
+    List<Path> more = new ArrayList<>(folders);
+    more.add(folder);
+    return new FleetPlan(nodes, settings, components, more);
   }
 
   private static Map<String, String> with(Map<String, String> map, String key, String value) {
@@ -60,6 +77,7 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
 
   /** Starts the fleet in a new directory; returns when all nodes are ready. */
   public Fleet start() {
+    folders.forEach(Publisher::requireComponent);
     Path work = newFolder("fleet-");
     Path data = work.resolve("fleet");
     writeSettings(data);

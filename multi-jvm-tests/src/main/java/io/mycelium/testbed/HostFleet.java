@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * A fleet on a {@link Network}: one warden and one node on each of {@code host-1}, {@code host-2},
- * …, Cassandra on {@code store}, and the command line on {@code client}, which has no fleet
+ * …, a database on {@code store}, and the command line on {@code client}, which has no fleet
  * directory.
  */
 public final class HostFleet implements AutoCloseable {
@@ -53,6 +53,12 @@ public final class HostFleet implements AutoCloseable {
   /** Founds a fleet on the first host, joins the others by token, and publishes from the client. */
   public static HostFleet start(FleetPlan plan) {
     return bare(plan.nodes()).after(fleet -> fleet.form(plan));
+  }
+
+  /** The same with PostgreSQL instead of Cassandra, which works without a checkout. */
+  public static HostFleet startOnPostgres(FleetPlan plan) {
+    plan.folders().forEach(Publisher::requireComponent);
+    return bareOnPostgres(plan.nodes()).after(fleet -> fleet.form(plan));
   }
 
   /**
@@ -118,6 +124,7 @@ public final class HostFleet implements AutoCloseable {
     awaitAllUp();
     plan.components().forEach(publisher::publish);
     plan.components().keySet().forEach(this::awaitRelease);
+    plan.folders().forEach(folder -> awaitRelease(publisher.publish(folder)));
   }
 
   /** The hosts and a running Cassandra, but no fleet yet. */
@@ -325,6 +332,12 @@ public final class HostFleet implements AutoCloseable {
   /** A client for the fleet's tasks. */
   public Tasks tasks() {
     return new Tasks(() -> anyReady().api());
+  }
+
+  /** The roles of the nodes. */
+  public Roles<HostNode> roles() {
+    return new Roles<>(
+        () -> anyReady().api(), this::openLog, verbs(), this::nodeOfId, HostNode::id);
   }
 
   /** Opens the event log, bypassing network faults; the caller closes it. */

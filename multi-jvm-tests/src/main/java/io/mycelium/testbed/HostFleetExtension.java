@@ -32,6 +32,11 @@ public final class HostFleetExtension
     return new HostFleetExtension(() -> HostFleet.start(plan));
   }
 
+  /** The same with PostgreSQL instead of Cassandra, which works without a checkout. */
+  public static HostFleetExtension onPostgres(FleetPlan plan) {
+    return new HostFleetExtension(() -> HostFleet.startOnPostgres(plan));
+  }
+
   /** The fleet. */
   public HostFleet fleet() {
     HostFleet fleet = running;

@@ -1,6 +1,7 @@
 package io.mycelium.testbed;
 
 import io.mycelium.persistence.postgres.PostgresUrl;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,17 @@ final class PostgresHost implements StoreHosts {
   private volatile Process process;
 
   PostgresHost(Network network, Path home, String name) {
-    this.host = network.add(name);
     this.script = home.resolve("scripts/postgres");
+    if (!Files.isExecutable(script)) {
+      throw new FleetException(
+          "there is no %s: unpack postgresql-driver-VERSION.tar.gz where you unpacked Mycelium"
+              .formatted(script));
+    }
+    // The script's own check would reach the test only as a timeout.
+    if (!Files.isDirectory(Path.of("/usr/lib/postgresql"))) {
+      Programs.require("initdb", "postgresql");
+    }
+    this.host = network.add(name);
     this.process = start();
     host.onRestart(() -> process = start());
     this.tunnel = Tunnel.plain(host, host, PORT);

@@ -1,11 +1,15 @@
 package io.mycelium.testbed;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.trust.KeyFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A test publisher, to which the fleet delegates component names. Signs and publishes bundles. */
@@ -44,11 +48,56 @@ public final class Publisher {
   /** Signs a prepared component, delegates its name to this publisher, and publishes it. */
   public Path publish(String component, String retention) {
     Path bundle = sign(prepared(component), retention, component + ".bundle");
-    Stream<String> delegate =
-        Stream.of("release", "delegate", component, work.resolve("publisher.pub").toString());
-    verbs.done(Stream.concat(delegate, rootOptions.stream()).toArray(String[]::new));
+    delegate(component);
     release(bundle);
     return bundle;
+  }
+
+  /**
+   * Signs and publishes a component of your own, and returns its name.
+   *
+   * @param folder a Maven module's {@code target/bundle}, or a folder with a {@code component.yaml}
+   */
+  public String publish(Path folder) {
+    requireComponent(folder);
+    Path bundle = work.resolve(UUID.randomUUID() + ".bundle");
+    String source = folder.toAbsolutePath().toString();
+    verbs.done("bundle", "create", source, "--key", key().toString(), "-o", bundle.toString());
+    String component = nameIn(bundle);
+    delegate(component);
+    release(bundle);
+    return component;
+  }
+
+  static void requireComponent(Path folder) {
+    if (Stream.of("declaration.json", "component.yaml")
+        .map(folder::resolve)
+        .noneMatch(Files::exists)) {
+      throw new FleetException(
+          "%s has no component: name the folder of a program, or a module's target/bundle after 'mvn package'"
+              .formatted(folder.toAbsolutePath().normalize()));
+    }
+  }
+
+  private String nameIn(Path bundle) {
+    try (BundleReader reader = BundleReader.open(bundle)) {
+      return ComponentSignatureVerifier.verify(reader.envelope(), KeyFiles.readPublic(publicKey()))
+          .manifest()
+          .declaration()
+          .component()
+          .value();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path publicKey() {
+    return work.resolve("publisher.pub");
+  }
+
+  private void delegate(String component) {
+    Stream<String> delegate = Stream.of("release", "delegate", component, publicKey().toString());
+    verbs.done(Stream.concat(delegate, rootOptions.stream()).toArray(String[]::new));
   }
 
   /** Signs a prepared bundle folder and returns the bundle file. */

@@ -131,8 +131,12 @@ public final class Verbs {
     return arguments;
   }
 
-  /** The launcher of an installation, or else of a checkout. */
   Path launcher() {
+    return launcherIn(home);
+  }
+
+  /** The launcher of an installation, or else of a checkout. */
+  static Path launcherIn(Path home) {
     Path installed = home.resolve("bin/mycelium");
     return Files.exists(installed) ? installed : home.resolve("mycelium");
   }
