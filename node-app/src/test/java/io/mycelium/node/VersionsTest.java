@@ -29,6 +29,8 @@ class VersionsTest {
           docker/helm/mycelium/Chart.yaml, appVersion:\\s
           docs/authors/maven.md,           (?:mycelium-|repository-|<version>|(?:bom|host|fleet-api)`\\s.\\s)
           docs/authors/tutorial.md,        repository-
+          examples/java-project/pom.xml,   <mycelium.version>
+          examples/java-project/README.md, (?:mycelium|repository|driver)-
           docs/operating/cluster.md,       (?:mycelium|components|driver)-
           docs/operating/deploy.md,        (?:mycelium|components|driver)[-:]
           docs/operating/install.md,       (?:mycelium|components|driver|worker|repository)[-_]
@@ -47,6 +49,7 @@ class VersionsTest {
           multi-jvm-tests/pom.xml, </parent>\\s*<artifactId>multi-jvm-tests</artifactId>\\s*<version>
           multi-jvm-tests/src/test/projects/pom.xml, <artifactId>component-(?:api|kit)</artifactId>\\s*<version>
           docs/authors/maven.md,   (?:component-api|kit|tests)`\\s.\\s
+          examples/java-project/pom.xml, <mycelium.kit.version>
           components/template/pom.xml, <artifactId>component-(?:api|kit)</artifactId>\\s*<version>
           """)
   void apiVersion_isThatOf(String file, String before) throws IOException {

@@ -25,7 +25,7 @@ record AuthorRepository(Path folder) {
   }
 
   /** Fills the folder with links to all that the user's repository has, except Mycelium's jars. */
-  static void linkOtherGroups(Path folder) throws IOException {
+  private static void linkOtherGroups(Path folder) throws IOException {
     // Surefire says where Maven has its repository.
     Path own =
         Path.of(

@@ -1,0 +1,5 @@
+/** The component that provides the contract. */
+@NullMarked
+package example.renderer;
+
+import org.jspecify.annotations.NullMarked;
