@@ -47,7 +47,7 @@ final class NodeDrainTest {
           drain --wait --force | note  | 0 | note: a last copy
           drain --move         | held  | 1 | drained, but a last copy. --force
           drain --move --force | note  | 0 | note: a last copy
-          drain --move --force | tasks | 1 | still has 1 tasks after 10 s.* or on-cut-off
+          drain --move --force | tasks | 1 | still has 1 tasks [(]t[)]; .* or on-cut-off
           drain --move         | early | 1 | ended early: resumed
           drain --move         | none  | 0 | drained: +true
           """)

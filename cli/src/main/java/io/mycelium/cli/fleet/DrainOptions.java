@@ -67,16 +67,17 @@ final class DrainOptions {
           "the drain has ended early: " + follower.command().output.display().named(work.reason()));
     }
     if (!work.tasks().isEmpty()) {
-      throw notEmpty(work.tasks(), wait ? limit : DrainWork.MOVE_PATIENCE);
+      throw notEmpty(work.tasks());
     }
   }
 
-  private RefusedException notEmpty(List<String> open, Duration patience) {
+  private RefusedException notEmpty(List<String> open) {
+    // Without --wait, the kinds of the tasks decide how long the node waits.
     return new RefusedException(
-        "the node is drained, but still has %d tasks after %d s (%s); %s"
+        "the node is drained, but still has %d tasks%s (%s); %s"
             .formatted(
                 open.size(),
-                patience.toSeconds(),
+                wait ? " after %d s".formatted(limit.toSeconds()) : "",
                 open.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
                 move
                     ? "no other node can run them, or on-cut-off lets them continue on this one: wait with --wait, or cancel them"
