@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The notices about results that are old or partial, and about work that outlasts them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -287,6 +289,38 @@ final class ResultsTest {
     assertThat(said(0, "run app main")).contains("app@1.0.0", "1.0.1 is newer");
     assertThat(said(0, "task submit --id t --component app --wait"))
         .contains("nothing ran", "1.0.1 is newer");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/config/history", "/v1/releases"})
+  void namedTask_whoseResultCannotBeChecked_isNotDelivered(String path) {
+    task("t", "succeeded", "1.0.1");
+    answers.put(path, 500);
+
+    assertThat(said(1, "run app main --id t")).contains("status 500", "repeat the command");
+    assertThat(said(0, "run app main")).contains("new");
+  }
+
+  @Test
+  void namedJob_whoseResultsCannotBeChecked_isNotDelivered() throws IOException {
+    job("1.0.0");
+    answers.put("/v1/releases", 500);
+
+    assertThat(said(1, runJob())).contains("status 500", "repeat the command");
+  }
+
+  @Test
+  void namedTask_isRefusedAfterANewSetting_unlessAnOlderNodeHidesTheHistory() {
+    Map<String, String> facts =
+        Map.of("state", "succeeded", "release", "app@1.0.1", "result", "new", "submitted", "2020-01-01T00:00:00Z");
+    answers.put("/v1/tasks/t", resource("t", facts));
+    answers.put("/v1/tasks", resource("t", facts));
+    Map<String, String> change = Map.of("key", "lib:size", "time", "2020-01-02T00:00:00Z");
+    answers.put("/v1/config/history", items(resource("1", change)));
+    assertThat(said(1, "run app main --id t")).contains("the setting lib:size", "another --id");
+
+    answers.put("/v1/config/history", 403);
+    assertThat(said(0, "run app main --id t")).contains("nothing ran");
   }
 
   @Test

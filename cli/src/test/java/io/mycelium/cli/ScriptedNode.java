@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Runs commands against a server on loopback whose answers a test gives. */
@@ -59,7 +60,12 @@ final class ScriptedNode implements AutoCloseable {
                 ? new TextNode(exchange.getRequestURI().getQuery())
                 : Json.MAPPER.readTree(path.equals("/v1/tasks") ? body : new byte[0]));
     int status = answer instanceof Integer given ? given : 200;
-    String code = status == ApiError.NOT_FOUND.status() ? ApiError.NOT_FOUND.code() : "scripted";
+    String code =
+        Stream.of(ApiError.NOT_FOUND, ApiError.FORBIDDEN)
+            .filter(known -> known.status() == status)
+            .map(ApiError::code)
+            .findFirst()
+            .orElse("scripted");
     Object error = Map.of("error", Map.of("code", code, "message", "status " + status));
     byte[] bytes =
         answer instanceof byte[] raw

@@ -1,6 +1,7 @@
 package io.mycelium.cli.task;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.Durations;
@@ -54,7 +55,7 @@ final class EarlierWork {
         .filter(release -> task.hasSucceeded() && !release.isEmpty())
         .flatMap(
             release -> {
-              ResultVersions made = ResultVersions.of(List.of(release), fleet, range);
+              ResultVersions made = ResultVersions.checked(List.of(release), fleet, range);
               return made.isOutdated()
                   ? Stream.of("has the result of " + made.text())
                   : changedSettings(fleet, task, release)
@@ -64,7 +65,7 @@ final class EarlierWork {
   }
 
   private static Stream<String> changedSettings(FleetClient fleet, Task task, String release) {
-    return find(() -> fleet.config().historyOf(release)).orElse(List.of()).stream()
+    return forCheck(() -> fleet.config().historyOf(release)).orElse(List.of()).stream()
         .filter(
             change -> change.time().isAfter(task.facts(TaskStatusFacts.Origin.class).submitted()))
         .map(SettingChangeFacts::key);
@@ -84,6 +85,22 @@ final class EarlierWork {
         ? "%s had already ended, so nothing ran. For a new run, give another %s."
             .formatted(subject, option)
         : subject + " already exists, and this command continues it.";
+  }
+
+  /** An answer on which a check depends, if the node has one for this caller. Failures are thrown. */
+  static <T> Optional<T> forCheck(Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (RefusedException e) {
+      // COMPAT(0.6): a node of 0.4.0 forbids a limited token the history of settings.
+      if (ApiError.NOT_FOUND.caused(e) || ApiError.FORBIDDEN.caused(e)) {
+        return Optional.empty();
+      }
+      throw new RefusedException(
+          "the current releases and settings could not be read (%s); repeat the command"
+              .formatted(e.getMessage()),
+          e);
+    }
   }
 
   /**

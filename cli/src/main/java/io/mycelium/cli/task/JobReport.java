@@ -128,7 +128,7 @@ final class JobReport {
   /** Refuses to continue a job that has results of a version which a new job would not run. */
   void requireCurrent(JobFacts job, String range) {
     ResultVersions made =
-        ProgressLines.during(err, "", status -> versions(job, range, job.succeeded(), status));
+        ResultVersions.checked(ProgressLines.during(err, "", status -> releases(job, job.succeeded(), status)), client, range);
     if (made.isOutdated()) {
       RefusedException refusal =
           new RefusedException(
@@ -142,10 +142,10 @@ final class JobReport {
     }
   }
 
-  /** The versions of the first results. */
-  private ResultVersions versions(JobFacts job, String range, int most, Consumer<String> status) {
+  /** The releases of the first results. */
+  private List<String> releases(JobFacts job, int most, Consumer<String> status) {
     if (job.succeeded() == 0) {
-      return ResultVersions.UNKNOWN;
+      return List.of();
     }
     List<String> releases = new ArrayList<>();
     jobs()
@@ -159,7 +159,7 @@ final class JobReport {
                   "Checking the version of result %d of %d".formatted(releases.size() + 1, most));
               releases.addAll(releasesOf(job, tasks));
             });
-    return ResultVersions.of(releases, client, range);
+    return releases;
   }
 
   private List<String> releasesOf(JobFacts job, List<TaskId> tasks) {
@@ -196,7 +196,7 @@ final class JobReport {
     String rest =
         " That is for the first %d results; 'job output' checks all.".formatted(MAX_SAMPLED);
     try {
-      return versions(job, "*", MAX_SAMPLED, _ -> {})
+      return ResultVersions.of(releases(job, MAX_SAMPLED, _ -> {}), client, "*")
           .sentence()
           .map(text -> job.succeeded() > MAX_SAMPLED ? text + rest : text);
     } catch (RefusedException e) {

@@ -7,7 +7,6 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
-import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ComponentFacts.Pins;
 import io.mycelium.fleet.routes.ReleaseFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +47,18 @@ record ResultVersions(String text, boolean isOutdated) {
 
   /** The same for the releases of several tasks of one component. */
   static ResultVersions of(List<String> releases, FleetClient fleet, String range) {
+    // Without the fleet's answer the results are still worth having, with their releases' names.
+    return EarlierWork.find(() -> checked(releases, fleet, range))
+        .orElseGet(() -> compared(releases, range, _ -> Map.of(), _ -> NO_PINS));
+  }
+
+  /** The same for a decision whether results are current, which fails if a request does. */
+  static ResultVersions checked(List<String> releases, FleetClient fleet, String range) {
+    return compared(releases, range, name -> states(fleet, name), name -> pins(fleet, name));
+  }
+
+  private static ResultVersions compared(
+      List<String> releases, String range, Function<String, Map<String, String>> statesOf, Function<String, Pins> pinsOf) {
     Map<String, Long> counts =
         releases.stream()
             .collect(Collectors.groupingBy(each -> each, TreeMap::new, Collectors.counting()));
@@ -55,8 +67,8 @@ record ResultVersions(String text, boolean isOutdated) {
       return UNKNOWN;
     }
     String component = known.getFirst().split("@", 2)[0];
-    Map<String, String> states = states(fleet, component);
-    Pins pins = states.size() > 1 ? pins(fleet, component) : NO_PINS;
+    Map<String, String> states = statesOf.apply(component);
+    Pins pins = states.size() > 1 ? pinsOf.apply(component) : NO_PINS;
     Collection<String> ofNodes =
         Objects.requireNonNullElse(pins.nodePins(), Map.<String, String>of()).values();
     Optional<Version> pinned = versionIfSet(pins.pinned());
@@ -138,7 +150,7 @@ record ResultVersions(String text, boolean isOutdated) {
   }
 
   private static Pins pins(FleetClient fleet, String component) {
-    return EarlierWork.find(
+    return EarlierWork.forCheck(
             () -> fleet.api().json(ResourcesApi.one(ResourceKind.COMPONENTS, component)))
         .map(found -> Answers.facts(found, Pins.class))
         .orElse(NO_PINS);
@@ -161,17 +173,15 @@ record ResultVersions(String text, boolean isOutdated) {
   }
 
   private static Map<String, String> states(FleetClient fleet, String component) {
-    try {
-      return fleet
-          .list(ResourceKind.RELEASES, Map.of("component", component))
-          .collect(
-              Collectors.toMap(
-                  Resource::name,
-                  each -> each.as(ReleaseFacts.Summary.class).state(),
-                  (a, _) -> a));
-    } catch (RefusedException _) {
-      // The results are still worth having, with the names of their releases.
-      return Map.of();
-    }
+    return EarlierWork.forCheck(
+            () ->
+                fleet
+                    .list(ResourceKind.RELEASES, Map.of("component", component))
+                    .collect(
+                        Collectors.toMap(
+                            Resource::name,
+                            each -> each.as(ReleaseFacts.Summary.class).state(),
+                            (a, _) -> a)))
+        .orElse(Map.of());
   }
 }
