@@ -47,7 +47,9 @@ public final class Credentials {
   /** A name with its value, as in a query, an option or YAML; not a call in a program's code. */
   private static final Pattern PAIR =
       Pattern.compile(
-          "(?<![\\w.-])([\\w.-]{1,64}+)(?:['\"]? ?[:=] {0,8}+|(?<=--[\\w.-]{1,62}) )['\"]?(?=([\\w.~+/%=-]{8,256}+)(?![(\\[]))");
+          "(?<![\\w.-])([\\w.-]{1,64}+)(?:['\"]? ?[:=] {0,8}+"
+              + "|(?<=--[\\w.-]{1,62})(?<!--(?:no|ask|prompt)-[\\w.-]{1,62}) (?!-))"
+              + "['\"]?(?=([\\w.~+/%=-]{8,256}+)(?![(\\[]))");
 
   private static final Pattern LOGIN = Pattern.compile("://[^/:@\\s]*+:([^/@\\s]++)@");
 

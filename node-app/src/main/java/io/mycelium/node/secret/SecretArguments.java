@@ -32,8 +32,15 @@ record SecretArguments(
   /** The arguments that may name a secret or a token instead of being one. */
   private static final Pattern REFERENCE = Pattern.compile("(?i).*(secret|token)");
 
+  /** JSON within a text is read only above this depth, since the parser's limit begins anew there. */
+  private static final int MAX_DEPTH = 32;
+
   /** Why this value, or one within it, can't be stored in an event. */
   Optional<String> refusal(String name, JsonNode value) {
+    return refusal(name, value, 0);
+  }
+
+  private Optional<String> refusal(String name, JsonNode value, int depth) {
     if (publicNames.contains(name)) {
       return Optional.empty();
     }
@@ -45,11 +52,11 @@ record SecretArguments(
                   .map(
                       field ->
                           inText(name, field.getKey())
-                              .or(() -> refusal(field.getKey(), field.getValue()))))
+                              .or(() -> refusal(field.getKey(), field.getValue(), depth + 1))))
           .or(() -> ofPair(value.path("name").asText(), value.path("value").asText()));
     }
     if (value.isArray()) {
-      return first(value.valueStream().map(item -> refusal(name, item)))
+      return first(value.valueStream().map(item -> refusal(name, item, depth + 1)))
           .or(
               () ->
                   first(
@@ -58,7 +65,7 @@ record SecretArguments(
                               i -> ofOption(value.get(i - 1).asText(), value.get(i).asText()))));
     }
     String text = value.asText();
-    return inText(name, text).or(() -> ofPair(name, text)).or(() -> inStructure(name, text));
+    return inText(name, text).or(() -> ofPair(name, text)).or(() -> inStructure(name, text, depth));
   }
 
   /** A text as JSON, or as it is if it is none. */
@@ -84,10 +91,10 @@ record SecretArguments(
   }
 
   /** Looks into a text that is JSON, or one assignment. */
-  private Optional<String> inStructure(String name, String text) {
-    if (text.stripLeading().startsWith("{") || text.stripLeading().startsWith("[")) {
+  private Optional<String> inStructure(String name, String text, int depth) {
+    if (depth < MAX_DEPTH && (text.stripLeading().startsWith("{") || text.stripLeading().startsWith("["))) {
       JsonNode json = parsed(text);
-      return json.isContainerNode() ? refusal(name, json) : Optional.empty();
+      return json.isContainerNode() ? refusal(name, json, depth) : Optional.empty();
     }
     Matcher assignment = ASSIGNMENT.matcher(text);
     return assignment.matches()

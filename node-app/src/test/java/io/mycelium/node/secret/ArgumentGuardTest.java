@@ -3,6 +3,7 @@ package io.mycelium.node.secret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.OperationArguments;
 import io.mycelium.fleet.api.ApiException;
@@ -138,6 +139,8 @@ final class ArgumentGuardTest {
         "args:=[\"--no-password\",\"orders\"]",
         "args:=[\"password\",\"username\"]",
         "args:=[\"--password\",\"$PASSWORD\",\"--max-tokens=100\"]",
+        "command=pg_dump --no-password orders2024",
+        "command=psql --password --dbname=orders2024",
         "text=give --password followed by a value",
         "credentials:={\"user_name1\":\"ada\"}",
         "password-file=db",
@@ -152,6 +155,17 @@ final class ArgumentGuardTest {
       })
   void ordinaryArgument_isAccepted(String argument) {
     assertThat(run(argument)).isEmpty();
+  }
+
+  @Test
+  void json_thatIsWrappedInTextAgainAndAgain_doesNotOverflowTheStack() {
+    String text = "[]";
+    for (int layer = 0; layer < 300; layer++) {
+      String escaped = text.replace("\\", "\\u005c").replace("\"", "\\u0022");
+      text = "[".repeat(30) + '"' + escaped + '"' + "]".repeat(30);
+    }
+
+    assertThat(new SecretArguments(Set.of(), _ -> false, _ -> false).refusal("a", TextNode.valueOf(text))).isEmpty();
   }
 
   @Test
