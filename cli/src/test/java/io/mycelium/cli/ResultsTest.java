@@ -312,7 +312,15 @@ final class ResultsTest {
   @Test
   void namedTask_isRefusedAfterANewSetting_unlessAnOlderNodeHidesTheHistory() {
     Map<String, String> facts =
-        Map.of("state", "succeeded", "release", "app@1.0.1", "result", "new", "submitted", "2020-01-01T00:00:00Z");
+        Map.of(
+            "state",
+            "succeeded",
+            "release",
+            "app@1.0.1",
+            "result",
+            "new",
+            "submitted",
+            "2020-01-01T00:00:00Z");
     answers.put("/v1/tasks/t", resource("t", facts));
     answers.put("/v1/tasks", resource("t", facts));
     Map<String, String> change = Map.of("key", "lib:size", "time", "2020-01-02T00:00:00Z");

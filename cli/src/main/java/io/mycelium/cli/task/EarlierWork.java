@@ -87,7 +87,9 @@ final class EarlierWork {
         : subject + " already exists, and this command continues it.";
   }
 
-  /** An answer on which a check depends, if the node has one for this caller. Failures are thrown. */
+  /**
+   * An answer on which a check depends, if the node has one for this caller. Failures are thrown.
+   */
   static <T> Optional<T> forCheck(Supplier<T> request) {
     try {
       return Optional.of(request.get());

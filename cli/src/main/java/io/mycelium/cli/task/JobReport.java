@@ -128,7 +128,10 @@ final class JobReport {
   /** Refuses to continue a job that has results of a version which a new job would not run. */
   void requireCurrent(JobFacts job, String range) {
     ResultVersions made =
-        ResultVersions.checked(ProgressLines.during(err, "", status -> releases(job, job.succeeded(), status)), client, range);
+        ResultVersions.checked(
+            ProgressLines.during(err, "", status -> releases(job, job.succeeded(), status)),
+            client,
+            range);
     if (made.isOutdated()) {
       RefusedException refusal =
           new RefusedException(

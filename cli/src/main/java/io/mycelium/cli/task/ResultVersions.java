@@ -58,7 +58,10 @@ record ResultVersions(String text, boolean isOutdated) {
   }
 
   private static ResultVersions compared(
-      List<String> releases, String range, Function<String, Map<String, String>> statesOf, Function<String, Pins> pinsOf) {
+      List<String> releases,
+      String range,
+      Function<String, Map<String, String>> statesOf,
+      Function<String, Pins> pinsOf) {
     Map<String, Long> counts =
         releases.stream()
             .collect(Collectors.groupingBy(each -> each, TreeMap::new, Collectors.counting()));

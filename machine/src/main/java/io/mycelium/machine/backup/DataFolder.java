@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ record DataFolder(Path data, String name) {
 
   /** Sees an entry after all that is below it; {@code path} is relative to the walked folder. */
   interface Visitor {
-    void visit(SecureDirectoryStream<Path> parent, Path entry, String path, PosixFileAttributes is)
+    void visit(SecureDirectoryStream<Path> parent, Path entry, Path path, PosixFileAttributes is)
         throws IOException;
   }
 
@@ -79,7 +80,7 @@ record DataFolder(Path data, String name) {
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
       walk(
           (parent, entry, path, is) -> {
-            if (is.isRegularFile() && wanted.test(path)) {
+            if (is.isRegularFile() && wanted.test(path.toString())) {
               zip.putNextEntry(new ZipEntry(encodable(path)));
               copy(parent, entry, zip);
             }
@@ -88,11 +89,21 @@ record DataFolder(Path data, String name) {
   }
 
   /** Returns a name or a link's target, unless decoding it has lost some of its bytes. */
-  static String encodable(String name) throws IOException {
-    if (name.contains("\uFFFD")) {
+  static String encodable(Path path) throws IOException {
+    String name = path.toString();
+    if (name.contains("\uFFFD") && !hasSameBytes(path, name)) {
       throw new IOException("the name '%s' is not in this locale's encoding".formatted(name));
     }
     return name;
+  }
+
+  /** A name may have the replacement character itself. */
+  private static boolean hasSameBytes(Path path, String name) {
+    try {
+      return path.equals(Path.of(name));
+    } catch (InvalidPathException _) {
+      return false;
+    }
   }
 
   static void copy(SecureDirectoryStream<Path> parent, Path file, OutputStream out)
@@ -108,7 +119,7 @@ record DataFolder(Path data, String name) {
   void walk(Visitor visitor) throws IOException {
     SecureDirectoryStream<Path> top = openData();
     try {
-      walk(top, Path.of(name), "", visitor);
+      walk(top, Path.of(name), Path.of(""), visitor);
     } catch (DirectoryIteratorException e) {
       throw e.getCause();
     } finally {
@@ -126,18 +137,18 @@ record DataFolder(Path data, String name) {
   }
 
   private static void walk(
-      SecureDirectoryStream<Path> parent, Path name, String prefix, Visitor visitor)
+      SecureDirectoryStream<Path> parent, Path name, Path prefix, Visitor visitor)
       throws IOException {
     SecureDirectoryStream<Path> folder =
         open(parent, name, () -> parent.newDirectoryStream(name, NOFOLLOW_LINKS));
     try {
       for (Path each : folder) {
         Path entry = Objects.requireNonNull(each.getFileName());
-        String path = prefix + entry;
-        requireShort(path);
+        Path path = prefix.resolve(entry);
+        requireShort(path.toString());
         PosixFileAttributes is = attributes(folder, entry);
         if (is.isDirectory()) {
-          walk(folder, entry, path + "/", visitor);
+          walk(folder, entry, path, visitor);
         }
         visitor.visit(folder, entry, path, is);
       }

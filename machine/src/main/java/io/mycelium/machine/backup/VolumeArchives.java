@@ -97,15 +97,15 @@ final class VolumeArchives {
                   DataFolder.copy(parent, name, zip);
                 } else if (is.isSymbolicLink()) {
                   Path target = Files.readSymbolicLink(folder.resolve(path));
-                  zip.write(DataFolder.encodable(target.toString()).getBytes(UTF_8));
+                  zip.write(DataFolder.encodable(target).getBytes(UTF_8));
                 }
               });
     }
     return checksum.getValue();
   }
 
-  private static ZipEntry entry(String path, PosixFileAttributes is) throws IOException {
-    ZipEntry entry = new ZipEntry(DataFolder.encodable(is.isDirectory() ? path + "/" : path));
+  private static ZipEntry entry(Path path, PosixFileAttributes is) throws IOException {
+    ZipEntry entry = new ZipEntry(DataFolder.encodable(path) + (is.isDirectory() ? "/" : ""));
     entry.setLastModifiedTime(is.lastModifiedTime());
     String mode = PosixFilePermissions.toString(is.permissions());
     entry.setComment(is.isSymbolicLink() ? LINK : mode + " " + is.lastModifiedTime().toInstant());

@@ -59,6 +59,19 @@ final class DataFolderTest {
   }
 
   @Test
+  void name_withARealReplacementCharacter_isKept() throws IOException {
+    shell(
+        "name=\"$(printf 'caf\\357\\277\\275')\"; mkdir $name; echo a >$name/f; ln -s $name link");
+    Path restored = data.resolveSibling("restored");
+
+    folder.pack(_ -> true, archive);
+    assertThat(VolumeArchives.pack(data, archive)).isTrue();
+    VolumeArchives.unpack(archive, restored);
+
+    assertThat(restored.resolve("link/f")).hasContent("a");
+  }
+
+  @Test
   void file_thatBecomesAFifoBeforeItsCopy_countsAsGone() throws IOException {
     Files.createFile(data.resolve("rows"));
 

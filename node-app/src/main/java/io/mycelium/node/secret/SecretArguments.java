@@ -32,7 +32,9 @@ record SecretArguments(
   /** The arguments that may name a secret or a token instead of being one. */
   private static final Pattern REFERENCE = Pattern.compile("(?i).*(secret|token)");
 
-  /** JSON within a text is read only above this depth, since the parser's limit begins anew there. */
+  /**
+   * JSON within a text is read only above this depth, since the parser's limit begins anew there.
+   */
   private static final int MAX_DEPTH = 32;
 
   /** Why this value, or one within it, can't be stored in an event. */
@@ -92,7 +94,8 @@ record SecretArguments(
 
   /** Looks into a text that is JSON, or one assignment. */
   private Optional<String> inStructure(String name, String text, int depth) {
-    if (depth < MAX_DEPTH && (text.stripLeading().startsWith("{") || text.stripLeading().startsWith("["))) {
+    if (depth < MAX_DEPTH
+        && (text.stripLeading().startsWith("{") || text.stripLeading().startsWith("["))) {
       JsonNode json = parsed(text);
       return json.isContainerNode() ? refusal(name, json, depth) : Optional.empty();
     }

@@ -165,7 +165,10 @@ final class ArgumentGuardTest {
       text = "[".repeat(30) + '"' + escaped + '"' + "]".repeat(30);
     }
 
-    assertThat(new SecretArguments(Set.of(), _ -> false, _ -> false).refusal("a", TextNode.valueOf(text))).isEmpty();
+    assertThat(
+            new SecretArguments(Set.of(), _ -> false, _ -> false)
+                .refusal("a", TextNode.valueOf(text)))
+        .isEmpty();
   }
 
   @Test
