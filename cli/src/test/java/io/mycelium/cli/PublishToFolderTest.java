@@ -88,15 +88,38 @@ final class PublishToFolderTest {
         .hasSameBinaryContentAs(temp.resolve("app.bundle"));
   }
 
-  @Test
-  void root_canBeReplaced_andThenRevokesTheFirstKey() throws IOException {
+  /** Publishes with the first key, and replaces it by the key {@code root}; returns the draft. */
+  private String publishAndRotate() {
     run(0, "publish @app --key @acme.key" + TO);
     run(0, "keys generate @root");
-    run(0, "keys generate @ada");
-    run(0, "keys rotate @root.pub --draft @draft" + TO);
+    String draft = run(0, "keys rotate @root.pub --draft @draft" + TO);
     run(0, "keys sign @draft --key @acme.key --yes");
     run(0, "keys sign @draft --key @root.key --yes");
     run(0, "keys submit @draft" + TO);
+    return draft;
+  }
+
+  @Test
+  void rotation_endsTheFirstKeysRights_untilTheNewRootDelegatesToIt() throws IOException {
+    String draft = publishAndRotate();
+    program("", "two");
+
+    assertThat(run(1, "publish @app --key @acme.key" + TO)).contains("release delegate");
+    run(
+        1,
+        "release yank app %s --reason x --key @acme.key".formatted(releases().getFirst().version())
+            + TO);
+    assertThat(draft).contains("may no longer publish");
+
+    run(0, "release delegate * @acme.pub --key @root.key" + TO);
+    run(0, "publish @app --key @acme.key" + TO);
+    assertThat(releases()).extracting(Release::isUsable).containsExactly(true, true);
+  }
+
+  @Test
+  void root_canBeReplaced_andThenRevokesTheFirstKey() throws IOException {
+    publishAndRotate();
+    run(0, "keys generate @ada");
 
     run(0, "release delegate app @ada.pub --key @root.key" + TO);
     run(0, "publish @app --key @ada.key" + TO);

@@ -10,7 +10,9 @@ import io.mycelium.api.Version;
 public enum Feature {
   COMPONENT_API_0_1_4("0.5.0", "a release for the component API 0.1.4"),
   BASELINES("0.5.0", "keeping the releases and settings of a job or a run"),
-  RELEASES_OF_THE_ROOT("0.5.0", "a release that the root key has signed"),
+  RELEASES_OF_THE_ROOT(
+      "0.5.0",
+      "a release that the root key has signed, or a rotation that ends its right to publish"),
   IMAGE_VOLUMES("0.5.0", "a program whose image has volumes"),
   ALLOWED_KILLS("0.5.0", "a task that allows killed processes"),
   ;

@@ -50,7 +50,8 @@ public record RootChain(PublicKeySet firstKey, long oldest, List<byte[]> rotatio
         : log.entriesFrom(1).stream()
             .filter(
                 entry ->
-                    entry.other().orElse(null) instanceof ReleaseStatement.Rotate(RootOfTrust next)
+                    entry.other().orElse(null)
+                            instanceof ReleaseStatement.Rotate(RootOfTrust next, _)
                         && next.version() >= version);
   }
 
@@ -107,7 +108,7 @@ public record RootChain(PublicKeySet firstKey, long oldest, List<byte[]> rotatio
     }
     if (!rotations.isEmpty()
         && new SignedStatement(rotations.getFirst()).claim()
-            instanceof ReleaseStatement.Rotate(RootOfTrust root)
+            instanceof ReleaseStatement.Rotate(RootOfTrust root, _)
         && root.version() == oldest) {
       return root;
     }

@@ -25,7 +25,11 @@ public final class StatementMeaning {
                   key.id(),
                   pattern.value(),
                   threshold == 1 ? "" : "; %d keys must sign each of them".formatted(threshold));
-      case ReleaseStatement.Rotate(var next) -> of(next);
+      case ReleaseStatement.Rotate(var next, boolean endsFirstKey) ->
+          of(next)
+              + (endsFirstKey
+                  ? " The first root key may no longer publish or withdraw as a publisher; its releases stay."
+                  : "");
       case ReleaseStatement.Bound bound -> of(bound);
       case ReleaseStatement.Publish publish ->
           published(publish.component(), publish.version(), publish.root(), publish.replaces());

@@ -162,6 +162,8 @@ public final class VersionGate {
     return switch (statement.claim()) {
       case ReleaseStatement.Publish _ when statement.claimsFirstRoot() ->
           Optional.of(Feature.RELEASES_OF_THE_ROOT);
+      case ReleaseStatement.Rotate rotate when rotate.endsFirstKey() ->
+          Optional.of(Feature.RELEASES_OF_THE_ROOT);
       case ReleaseStatement.Publish publish ->
           featureOf(ComponentSignatureVerifier.claim(publish.envelope()));
       case ReleaseStatement.Summary _,

@@ -180,7 +180,7 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
               witnesses.next(now.witnesses(), PublicKeys::read));
       // Checked before anybody signs, since a remaining director may have been revoked.
       named.keys().forEach(log.trust()::requireNotRevoked);
-      StatementDraft draft = Statements.draft(log, new ReleaseStatement.Rotate(named), file);
+      StatementDraft draft = Statements.draft(log, ReleaseStatement.Rotate.of(log, named), file);
       List<String> words = new ArrayList<>(StatementWords.of(draft));
       words.add("Each signer runs: mycelium keys sign %s --key KEY".formatted(file));
       return verb.done(SigningOptions.resource(draft, file), String.join("\n", words));

@@ -63,6 +63,16 @@ record Authority(
         appointment);
   }
 
+  /** Without the names that were delegated to the first root key. */
+  Authority withoutFirstKey() {
+    PersistentMap<Delegation, Said> others = delegations;
+    for (NamePattern pattern : trust.patternsOf(fleet())) {
+      others = others.without(new Delegation(fleet(), pattern));
+    }
+    return new Authority(
+        firstKey, root, rotatedAt, others, trust.withoutNames(fleet()), revokedNodes, appointment);
+  }
+
   Authority without(KeyId key, long index) {
     return new Authority(
         firstKey,

@@ -72,7 +72,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
             () ->
                 authority.trust().key(id).isEmpty()
                         && StatementCodec.decode(message.payload()).statement()
-                            instanceof ReleaseStatement.Rotate(var next)
+                            instanceof ReleaseStatement.Rotate(var next, _)
                     ? next.key(id)
                     : Optional.empty())
         .orElseGet(() -> authority.requireKey(id));

@@ -61,14 +61,14 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
         log.firstKey(),
         log.head(),
         log.entriesFrom(1).stream()
-            .filter(entry -> concerns(entry, component, version, publishers))
+            .filter(entry -> concerns(entry, component, version, publishers, log.firstKey().id()))
             .map(entry -> new Part(entry.index(), entry.signed(), log.pathFrom(entry.index())))
             .toList());
   }
 
   /** Whether a statement concerns the root, the component's publishers, or the release. */
   private static boolean concerns(
-      LogEntry entry, ComponentId component, Version version, Set<KeyId> publishers) {
+      LogEntry entry, ComponentId component, Version version, Set<KeyId> publishers, KeyId first) {
     Publication published = entry.publication().orElse(null);
     if (published != null) {
       return published.component().equals(component)
@@ -77,7 +77,9 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
     return switch (entry.statement()) {
       case ReleaseStatement.Rotate rotate -> true;
       case ReleaseStatement.Delegate(var pattern, var key, int threshold) ->
-          pattern.matches(component) && (publishers.add(key.id()) || threshold > 1);
+          // A rotation may have ended an earlier delegation of the first key.
+          pattern.matches(component)
+              && (publishers.add(key.id()) || threshold > 1 || key.id().equals(first));
       case ReleaseStatement.RevokeKey(var key, var reason) -> publishers.contains(key);
       case ReleaseStatement.Publish _, ReleaseStatement.Summary _ -> false;
       case ReleaseStatement.Yank yank ->

@@ -47,8 +47,21 @@ public sealed interface ReleaseStatement {
    * threshold of keys.
    *
    * @param next the next root
+   * @param endsFirstKey whether the first root key loses the names that were delegated to it
    */
-  record Rotate(RootOfTrust next) implements ReleaseStatement {}
+  record Rotate(RootOfTrust next, boolean endsFirstKey) implements ReleaseStatement {
+    /** A rotation that ends no delegation. */
+    public Rotate(RootOfTrust next) {
+      this(next, false);
+    }
+
+    /** The rotation of a log's root, which ends what the first root has delegated to itself. */
+    public static Rotate of(ReleaseLog log, RootOfTrust next) {
+      return new Rotate(
+          next,
+          log.root().version() == 1 && !log.trust().patternsOf(log.firstKey().id()).isEmpty());
+    }
+  }
 
   /**
    * Limits the fleet to these versions of some components, regardless of their publishers. Replaces

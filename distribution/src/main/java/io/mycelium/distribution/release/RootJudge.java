@@ -176,9 +176,10 @@ final class RootJudge {
         .orElseGet(
             () -> {
               History history = log.after(told);
+              Authority before = rotate.endsFirstKey() ? authority.withoutFirstKey() : authority;
               return new Verdict.Added(
                   new LogState(
-                      history, authority.rotated(next, history.lastIndex()), log.catalogue()));
+                      history, before.rotated(next, history.lastIndex()), log.catalogue()));
             });
   }
 

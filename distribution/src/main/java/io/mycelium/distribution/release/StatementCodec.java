@@ -89,14 +89,17 @@ final class StatementCodec {
         nodes.forEach(node -> out.bytes(Digest.ofHex(node.value()).bytes()));
         out.integer(4).integer(after);
       }
-      case ReleaseStatement.Rotate(RootOfTrust next) -> {
+      case ReleaseStatement.Rotate(RootOfTrust next, boolean endsFirstKey) -> {
         KeyGroup witnesses = next.witnesses();
-        head(out, witnesses == null ? 6 : 7, ROTATE, fleet);
+        head(out, (witnesses == null ? 6 : 7) + (endsFirstKey ? 1 : 0), ROTATE, fleet);
         out.integer(3).integer(next.version());
         group(out.integer(4), next.root());
         group(out.integer(5), next.directors());
         if (witnesses != null) {
           group(out.integer(6), witnesses);
+        }
+        if (endsFirstKey) {
+          out.integer(7).integer(1);
         }
       }
       case ReleaseStatement.Bound(NamePattern pattern, VersionRange range, long after) -> {
@@ -179,16 +182,7 @@ final class StatementCodec {
       }
       case PUBLISH -> publication(in, fields);
       case SUMMARY -> summary(in, fields);
-      case ROTATE -> {
-        boolean witnessed = fields == 7;
-        exactly(fields, witnessed ? 7 : 6);
-        in.literal(3);
-        long version = in.integer(1, Long.MAX_VALUE);
-        KeyGroup root = group(in, 4);
-        KeyGroup directors = group(in, 5);
-        yield new ReleaseStatement.Rotate(
-            new RootOfTrust(version, root, directors, witnessed ? group(in, 6) : null));
-      }
+      case ROTATE -> rotation(in, fields);
       case BOUND -> {
         exactly(fields, 6);
         NamePattern pattern = new NamePattern(text(in, 3));
@@ -218,6 +212,24 @@ final class StatementCodec {
       }
       default -> throw new IllegalArgumentException("there is no kind " + kind);
     };
+  }
+
+  private static ReleaseStatement rotation(CborReader in, int fields) {
+    exactly(fields, Math.clamp(fields, 6, 8));
+    in.literal(3);
+    long version = in.integer(1, Long.MAX_VALUE);
+    KeyGroup root = group(in, 4);
+    KeyGroup directors = group(in, 5);
+    long key = fields == 6 ? 0 : in.integer(6, fields == 8 ? 6 : 7);
+    KeyGroup witnesses = key == 6 ? group(in) : null;
+    if (fields == 8) {
+      key = in.integer(7, 7);
+    }
+    if (key == 7) {
+      in.literal(1);
+    }
+    return new ReleaseStatement.Rotate(
+        new RootOfTrust(version, root, directors, witnesses), key == 7);
   }
 
   private static ReleaseStatement publication(CborReader in, int fields) {

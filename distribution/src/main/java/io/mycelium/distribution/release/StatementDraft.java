@@ -48,7 +48,7 @@ public final class StatementDraft {
     RootOfTrust root = log.root();
     List<KeyGroup> groups =
         switch (statement) {
-          case ReleaseStatement.Rotate(RootOfTrust next) -> List.of(root.root(), next.root());
+          case ReleaseStatement.Rotate(RootOfTrust next, _) -> List.of(root.root(), next.root());
           case ReleaseStatement.Bound bound -> List.of(root.directors());
           case ReleaseStatement.Yank yank -> withdrawers(log, yank.component());
           case ReleaseStatement.Revoke revoke -> withdrawers(log, revoke.component());

@@ -84,6 +84,14 @@ public final class TrustView {
     return new TrustView(publishers.without(key), revoked.with(key, index), thresholds);
   }
 
+  /** A copy in which a key may sign no name. The key stays known, so that it can be revoked. */
+  public TrustView withoutNames(KeyId id) {
+    return key(id)
+        .map(key -> publishers.with(id, new Publisher(key, PersistentMap.empty())))
+        .map(left -> new TrustView(left, revoked, thresholds))
+        .orElse(this);
+  }
+
   /** The log index at which a key was revoked; empty if it was not. */
   public Optional<Long> revokedAt(KeyId key) {
     return Optional.ofNullable(revoked.get(key));
@@ -94,12 +102,12 @@ public final class TrustView {
     return revoked.values().stream().sorted().toList();
   }
 
-  /** The key of an id, if it may sign anything. */
+  /** The key of an id, if it was delegated and is not revoked. */
   public Optional<PublicKeySet> key(KeyId id) {
     return Optional.ofNullable(publishers.get(id)).map(Publisher::key);
   }
 
-  /** The ids of all keys that may sign anything. */
+  /** The ids of all keys that were delegated and are not revoked. */
   public Set<KeyId> keys() {
     return Set.copyOf(publishers.keys());
   }
@@ -143,12 +151,15 @@ public final class TrustView {
       String more = patterns.size() > MAX_PATTERNS_SHOWN ? " of %d".formatted(patterns.size()) : "";
       throw new VerificationException(
           VerificationException.Reason.NAME_NOT_DELEGATED,
-          "key %s may sign %s%s, not '%s'"
-              .formatted(
-                  id,
-                  patterns.subList(0, Math.min(patterns.size(), MAX_PATTERNS_SHOWN)),
-                  more,
-                  component));
+          patterns.isEmpty()
+              ? "key %s may sign no name; 'mycelium release delegate' lets it sign '%s'"
+                  .formatted(id, component)
+              : "key %s may sign %s%s, not '%s'"
+                  .formatted(
+                      id,
+                      patterns.subList(0, Math.min(patterns.size(), MAX_PATTERNS_SHOWN)),
+                      more,
+                      component));
     }
   }
 

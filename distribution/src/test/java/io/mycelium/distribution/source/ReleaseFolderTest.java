@@ -12,6 +12,7 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.TestBundles;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseProof;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.KeyGroup;
@@ -30,6 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReleaseFolderTest {
   private static final ComponentId APP = new ComponentId("app");
@@ -68,6 +72,18 @@ final class ReleaseFolderTest {
     // A web server usually runs as another user.
     assertThat(Files.getPosixFilePermissions(stored))
         .isEqualTo(Files.getPosixFilePermissions(Files.createFile(temp.resolve("any"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rwxr-xr-x, rw-r--r--", "rwxrwxr-x, rw-rw-r--", "rwxrwxrwx, rw-rw-rw-"})
+  void lock_canBeTakenByAllWhoMayWriteTheFolder(String ofFolder, String ofLock) throws IOException {
+    Files.setPosixFilePermissions(
+        Files.createDirectory(site()), PosixFilePermissions.fromString(ofFolder));
+
+    folder().publish(bundle("1.0.0", "one", PUBLISHER), PUBLISHER);
+
+    assertThat(Files.getPosixFilePermissions(site().resolve(".releases.lock")))
+        .isEqualTo(PosixFilePermissions.fromString(ofLock));
   }
 
   @Test
@@ -121,6 +137,44 @@ final class ReleaseFolderTest {
 
     assertThatThrownBy(() -> folder().publish(bundle("2.0.0", "two", PUBLISHER), PUBLISHER))
         .hasMessageContaining("ROOT_CANNOT_PUBLISH");
+  }
+
+  private ReleaseLog rotate(ReleaseStatement.Rotate rotation) {
+    return folder().append(SignedStatement.sign(rotation, PUBLISHER.id(), PUBLISHER, ROOT)).log();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rotation_endsTheFirstKeysNames_andItsReleasesStayProvable(boolean isWitnessed)
+      throws IOException {
+    ReleaseLog first = folder().publish(bundle("1.0.0", "one", PUBLISHER), PUBLISHER).log();
+    KeyGroup root = KeyGroup.of(1, List.of(ROOT.publicKeys()));
+    KeyGroup witnesses = isWitnessed ? KeyGroup.of(1, List.of(STRANGER.publicKeys())) : null;
+    RootOfTrust next = new RootOfTrust(2, root, root, witnesses);
+    assertThat(rotate(ReleaseStatement.Rotate.of(first, next)).root()).isEqualTo(next);
+    Path second = bundle("2.0.0", "two", PUBLISHER);
+
+    assertThatThrownBy(() -> folder().publish(second, PUBLISHER))
+        .hasMessageContaining("NAME_NOT_DELEGATED");
+
+    folder().append(new ReleaseStatement.Delegate(NamePattern.ALL, PUBLISHER.publicKeys()), ROOT);
+    ReleaseLog log = folder().publish(second, PUBLISHER).log();
+    assertThat(read(PUBLISHER).releases(APP)).hasSize(2).allMatch(Release::isUsable);
+    assertThat(ReleaseProof.of(log, APP, Version.parse("2.0.0")).parts())
+        .extracting(ReleaseProof.Part::index)
+        .containsExactly(1L, 3L, 4L, 5L);
+  }
+
+  @Test
+  void rotation_asEarlierVersionsWroteIt_endsNoDelegation() throws IOException {
+    folder()
+        .append(new ReleaseStatement.Delegate(NamePattern.ALL, PUBLISHER.publicKeys()), PUBLISHER);
+    KeyGroup root = KeyGroup.of(1, List.of(ROOT.publicKeys()));
+    var _ = rotate(new ReleaseStatement.Rotate(new RootOfTrust(2, root, root)));
+
+    folder().publish(bundle("1.0.0", "one", PUBLISHER), PUBLISHER);
+
+    assertThat(read(PUBLISHER).releases(APP)).hasSize(1);
   }
 
   @Test

@@ -79,7 +79,9 @@ public final class KeyView {
             .collect(Collectors.joining(" "));
     byte[] key = trust.key(id).map(PublicKeySet::encoded).orElse(null);
     return Resource.of(
-        "publisher/" + id, new KeyFacts(id.hex(), "publisher", signs, null, null, key, null));
+        "publisher/" + id,
+        new KeyFacts(
+            id.hex(), "publisher", signs.isEmpty() ? "nothing" : signs, null, null, key, null));
   }
 
   private static String signs(NamePattern pattern, TrustView trust) {
