@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.NotAvailableException;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
 import java.time.Duration;
@@ -45,7 +46,11 @@ public final class Hello implements Component {
     }
     Map<String, Object> result = new TreeMap<>();
     result.put("greeting", context.configuration().text("greeting", "Hello") + ", " + name);
-    result.put("times", count("greeted." + name));
+    try {
+      result.put("times", count("greeted." + name));
+    } catch (NotAvailableException withoutFleet) {
+      // Inside an application there is no fleet, and so no store to count in.
+    }
     return result;
   }
 
