@@ -24,6 +24,15 @@
     <dependency><groupId>io.mycelium</groupId><artifactId>distribution</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.mycelium</groupId>
+      <artifactId>distribution</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- A test runs the host beside an application's own actors. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_2.13</artifactId><scope>test</scope></dependency>
     <!-- A test runs the host from the nested jars of a Spring Boot application. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-loader</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -43,14 +43,17 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The servers that tests of other modules speak to. -->
+          <!-- The servers and disks that tests of other modules use. -->
           <execution>
             <id>software</id>
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <!-- Maven resolves this jar also in a build without tests. -->
               <skip>false</skip>
-              <includes><include>io/mycelium/distribution/software/*</include></includes>
+              <includes>
+                <include>io/mycelium/distribution/SmallDisk.class</include>
+                <include>io/mycelium/distribution/software/*</include>
+              </includes>
             </configuration>
           </execution>
         </executions>

@@ -43,6 +43,9 @@ final class HostDirectory implements AutoCloseable {
       checkFormat(path);
       return new HostDirectory(path, guard(path));
     } catch (IOException e) {
+      if (Files.isDirectory(given) && given.toFile().getUsableSpace() == 0) {
+        throw unwritable(given, e);
+      }
       throw new HostException(
           Reason.DIRECTORY,
           "%s can't be used: %s; name a directory that this user can write".formatted(given, e),
@@ -160,6 +163,10 @@ final class HostDirectory implements AutoCloseable {
   }
 
   HostException unwritable(IOException cause) {
+    return unwritable(path, cause);
+  }
+
+  private static HostException unwritable(Path path, IOException cause) {
     return new HostException(
         Reason.DISK,
         "%s can't be written: %s; free some space there, or let this user write it"

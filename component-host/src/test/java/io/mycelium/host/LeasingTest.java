@@ -185,10 +185,11 @@ final class LeasingTest extends HostFixture {
             "words.wasm", Path.of("../components/word-count-wasm/bundle/content/word-count.wasm")));
 
     byte[] result =
-        start(builder())
+        start(builder().grace(Duration.ZERO))
             .run("words", "*", "count", "one two three".getBytes(StandardCharsets.UTF_8));
 
     assertThat(new String(result, StandardCharsets.UTF_8)).contains("3");
+    awaitEvent("slot-unloaded", "words 1.0.0");
   }
 
   @Test

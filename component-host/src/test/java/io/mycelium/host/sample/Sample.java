@@ -63,6 +63,7 @@ public final class Sample implements Component, Greeter, Speller {
           case "thread" -> thread();
           case "pid" -> Long.toString(ProcessHandle.current().pid());
           case "module" -> String.valueOf(Sample.class.getModule().getName());
+          case "pekko" -> finds("org.apache.pekko.actor.ActorSystem");
           case "messaging" -> own.messaging().toString();
           case "setting" -> own.configuration().text("greeting", "none");
           default ->
@@ -83,6 +84,14 @@ public final class Sample implements Component, Greeter, Speller {
         .formatted(
             current.getName(),
             Sample.class.getClassLoader().equals(current.getContextClassLoader()));
+  }
+
+  private static String finds(String type) {
+    try {
+      return Class.forName(type).getName();
+    } catch (ClassNotFoundException e) {
+      return "not visible";
+    }
   }
 
   /** Waits until the file {@code go} is in the data directory. */
