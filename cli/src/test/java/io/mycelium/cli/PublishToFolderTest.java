@@ -131,8 +131,10 @@ final class PublishToFolderTest {
   @Test
   void badInput_namesTheRemedy_andWritesNothing() {
     assertThat(run(1, "publish @app" + TO)).contains("--key FILE", "keys generate");
-    assertThat(run(1, "publish @app --key @acme.key --to oci://127.0.0.1/a"))
-        .contains("not an address");
+    assertThat(run(1, "publish @app --key @acme.key --to https://127.0.0.1/a"))
+        .contains("oci://", "a folder that a web server serves");
+    assertThat(run(1, "publish @app --key @acme.key --to oci://127.0.0.1"))
+        .contains("names no repository");
     assertThat(run(1, "publish @app --key @acme.key --to @app/site")).contains("outside it");
     assertThat(run(1, "release yank app 1.0.0 --reason x --key @acme.key" + TO))
         .contains("has no releases.log");

@@ -143,7 +143,7 @@ public final class ComponentHost implements AutoCloseable {
     }
     if (logSources.isEmpty()) {
       throw new IllegalArgumentException(
-          "%s can hold only bundles: add the folder or web server that has the release log as a source"
+          "%s can hold only bundles: add the folder, web server or registry that has the release log as a source"
               .formatted(settings.sources()));
     }
   }

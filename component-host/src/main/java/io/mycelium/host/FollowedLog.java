@@ -125,12 +125,21 @@ final class FollowedLog implements AutoCloseable {
 
   private void readAll() {
     List<HostException> failures = new ArrayList<>();
+    List<HostException> ofMirrors = new ArrayList<>();
     for (LogSource source : sources) {
       try {
         read(source);
       } catch (HostException e) {
-        failures.add(e);
+        boolean isMirror =
+            e.getCause() instanceof SourceException cause
+                && source.isOnlyForBundles(cause)
+                && !lengths.containsKey(source);
+        (isMirror ? ofMirrors : failures).add(e);
       }
+    }
+    // A registry may hold only bundles, as long as another source has the log.
+    if (failures.size() + ofMirrors.size() == sources.size()) {
+      failures.addAll(ofMirrors);
     }
     List<String> texts = failures.stream().map(each -> String.valueOf(each.getMessage())).toList();
     if (!texts.equals(problems) && !closed) {
@@ -156,7 +165,7 @@ final class FollowedLog implements AutoCloseable {
     } catch (SourceException e) {
       throw new HostException(
           Reason.SOURCE,
-          e.getMessage() + "; check that the source is up, and is the folder that was published to",
+          e.getMessage() + "; check that the source is up, and is the place that was published to",
           e);
     } catch (VerificationException | IllegalArgumentException e) {
       throw new HostException(

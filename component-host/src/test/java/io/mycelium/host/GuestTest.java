@@ -226,7 +226,7 @@ final class GuestTest extends HostFixture {
         .hasMessageNotContaining("secret");
     assertThatThrownBy(() -> builder().grace(Duration.ofSeconds(-1)))
         .hasMessageContaining("grace is PT-1S");
-    assertThatThrownBy(bare().source(URI.create("oci+http://127.0.0.1:1/acme"))::start)
+    assertThatThrownBy(bare().source(URI.create("maven+file:///repository#acme"))::start)
         .hasMessageContaining("release log");
     assertThat(directory).doesNotExist();
   }

@@ -9,6 +9,7 @@ import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.source.ReleaseFolder;
+import io.mycelium.distribution.source.ReleaseTarget;
 import io.mycelium.distribution.source.StatementFile;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.host.sample.Greeter;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -51,6 +53,7 @@ final class Publisher {
   final Path folder;
   private final Path work;
   private final SigningKey key;
+  private ReleaseTarget target;
 
   Publisher(Path home) {
     this(home, KEY);
@@ -60,6 +63,12 @@ final class Publisher {
     this.folder = home.resolve("releases");
     this.work = home.resolve("build");
     this.key = key;
+    this.target = new ReleaseFolder(folder);
+  }
+
+  /** Publishes to a registry from now on. */
+  void moveTo(URI registry) {
+    target = ReleaseTarget.of(registry.toString(), work, Optional.empty(), List.of());
   }
 
   void publish(String component, String version, String... traits) throws IOException {
@@ -98,25 +107,22 @@ final class Publisher {
   void publish(Declaration declaration, Map<String, Path> files) throws IOException {
     Path bundle = Files.createDirectories(work).resolve("next.bundle");
     var _ = BundleWriter.write(declaration, files, key, bundle);
-    var _ = new ReleaseFolder(folder).publish(bundle, key);
+    var _ = target.publish(bundle, key);
   }
 
   void yank(String component, String version) {
     var _ =
-        new ReleaseFolder(folder)
-            .append(
-                new ReleaseStatement.Yank(
-                    new ComponentId(component), Version.parse(version), "a bug"),
-                key);
+        target.append(
+            new ReleaseStatement.Yank(new ComponentId(component), Version.parse(version), "a bug"),
+            key);
   }
 
   void revoke(String component, String version) {
     var _ =
-        new ReleaseFolder(folder)
-            .append(
-                new ReleaseStatement.Revoke(
-                    new ComponentId(component), Version.parse(version), "a back door"),
-                key);
+        target.append(
+            new ReleaseStatement.Revoke(
+                new ComponentId(component), Version.parse(version), "a back door"),
+            key);
   }
 
   Path log() {

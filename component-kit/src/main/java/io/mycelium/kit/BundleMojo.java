@@ -6,7 +6,7 @@ import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.ignore.PreparedFolder;
-import io.mycelium.distribution.source.ReleaseFolder;
+import io.mycelium.distribution.source.ReleaseTarget;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyId;
@@ -161,9 +161,20 @@ public final class BundleMojo extends AbstractMojo {
   @Parameter(property = "mycelium.key")
   @Nullable File key;
 
-  /** A folder that gets the signed bundle and its release log. It needs {@code key}. */
+  /**
+   * A folder, or a registry such as {@code oci://registry.example/acme}, that gets the signed
+   * bundle and its release log. It needs {@code key}.
+   */
   @Parameter(property = "mycelium.to")
-  @Nullable File to;
+  @Nullable String to;
+
+  /** The registry's login: a file with {@code USER:PASSWORD}, or a Docker {@code config.json}. */
+  @Parameter(property = "mycelium.login")
+  @Nullable File login;
+
+  /** A PEM file with authorities of the registry, besides the system's. */
+  @Parameter(property = "mycelium.ca")
+  @Nullable File ca;
 
   /** For Maven. */
   public BundleMojo() {
@@ -202,15 +213,24 @@ public final class BundleMojo extends AbstractMojo {
               "signed by %s: %s, %d bytes of content"
                   .formatted(publisher.id(), target, manifest.contentBytes()));
       if (to != null) {
-        KeyId root =
-            new ReleaseFolder(to.toPath()).publish(target, publisher).log().firstKey().id();
-        getLog().info("published to %s, whose readers trust the root %s".formatted(to, root.hex()));
+        publish(to, target, publisher);
       }
     } catch (KitException | VerificationException | SourceException e) {
       throw new MojoFailureException(e.getMessage(), e);
     } catch (IOException e) {
       throw new MojoExecutionException("the bundle can't be written: " + e, e);
     }
+  }
+
+  private void publish(String place, Path bundle, SigningKey publisher) {
+    ReleaseTarget target =
+        ReleaseTarget.of(
+            place,
+            project.getBasedir().toPath(),
+            Optional.ofNullable(ca).map(File::toPath),
+            Optional.ofNullable(login).map(File::toPath).stream().toList());
+    KeyId root = target.publish(bundle, publisher).log().firstKey().id();
+    getLog().info("published to %s, whose readers trust the root %s".formatted(target, root.hex()));
   }
 
   private PreparedBundle prepared() throws IOException {

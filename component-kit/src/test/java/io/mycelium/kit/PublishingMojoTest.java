@@ -26,7 +26,7 @@ final class PublishingMojoTest {
   void bundle_withAKeyAndAFolder_isPublishedOncePerVersion() throws Exception {
     Path site = temp.resolve("site");
     BundleMojo mojo = module();
-    mojo.to = site.toFile();
+    mojo.to = "site";
     assertThatThrownBy(mojo::execute).hasMessageContaining("-Dmycelium.key=FILE");
     SigningKey key = SigningKey.generate(new SecureRandom());
     KeyFiles.writePrivate(temp.resolve("acme.key"), key);
@@ -53,6 +53,7 @@ final class PublishingMojoTest {
     jar.setFile(TestJars.named(target.resolve("hello.jar"), "acme", "acme.Hello").toFile());
     BundleMojo mojo = new BundleMojo(_ -> null);
     mojo.project = new MavenProject(new Model());
+    mojo.project.setFile(temp.resolve("pom.xml").toFile());
     mojo.project.setArtifact(jar);
     mojo.buildDirectory = target.toFile();
     mojo.component = "hello";

@@ -11,6 +11,8 @@ import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.KeyGroup;
+import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Outcome;
@@ -108,6 +110,19 @@ final class VersionGateTest {
 
     assertThat(gate.refusal(publication(temp, bundle))).isEmpty();
     assertThat(gate.refusal(publication(temp, bundle, ROOT)).map(Outcome.Refused::message))
+        .hasValueSatisfying(why -> assertThat(why).contains("needs version 0.5.0", "node-2"));
+  }
+
+  @Test
+  void refusal_ofARotationThatEndsTheFirstKey_namesTheOlderNode() {
+    has("b", "up", Map.of("version", "0.4.0"));
+    KeyGroup root = KeyGroup.of(1, List.of(ROOT.publicKeys()));
+    RootOfTrust next = new RootOfTrust(2, root, root);
+    var plain = SignedStatement.sign(new ReleaseStatement.Rotate(next), ROOT.id(), ROOT);
+    var ending = SignedStatement.sign(new ReleaseStatement.Rotate(next, true), ROOT.id(), ROOT);
+
+    assertThat(gate.refusal(plain.cose())).isEmpty();
+    assertThat(gate.refusal(ending.cose()).map(Outcome.Refused::message))
         .hasValueSatisfying(why -> assertThat(why).contains("needs version 0.5.0", "node-2"));
   }
 

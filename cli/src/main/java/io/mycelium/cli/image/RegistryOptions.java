@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How the author reaches the registry of an image. */
+/** How the author reaches a registry. */
 public final class RegistryOptions {
   @Option(
       names = "--registry-login",
       paramLabel = "FILE",
       description =
-          "A file with USER:PASSWORD for the registry of an image (default: the logins of Podman, skopeo and Docker).")
+          "A file with USER:PASSWORD for the registry (default: the logins of Podman, skopeo and Docker).")
   private @Nullable Path login;
 
   @Option(
@@ -43,12 +43,13 @@ public final class RegistryOptions {
             .or(() -> below("HOME", ".cache/mycelium/images")));
   }
 
-  Optional<Path> ca() {
+  /** A PEM file with further authorities. */
+  public Optional<Path> ca() {
     return Optional.ofNullable(ca);
   }
 
   /** The files that may hold a login, in the order of precedence. */
-  List<Path> logins() {
+  public List<Path> logins() {
     return login != null
         ? List.of(login)
         : Stream.of(

@@ -75,7 +75,7 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
   @Command(name = "submit", description = "Submits a fully signed draft to the release log.")
   public int submit(
       @Mixin FleetCommand verb,
-      @Mixin FolderOption to,
+      @Mixin TargetOption to,
       @Parameters(paramLabel = "FILE") Path file) {
     StatementDraft draft = Statements.read(file);
     if (!draft.isComplete()) {
@@ -84,8 +84,8 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
               .formatted(file, String.join("; ", StatementWords.missing(draft))));
     }
     JsonNode answer =
-        to.folder()
-            .map(folder -> FolderOption.answer(folder.append(draft.signed())))
+        to.target()
+            .map(target -> TargetOption.answer(target.append(draft.signed())))
             .orElseGet(() -> Statements.send(verb.fleet, draft.signed()));
     return print(SigningOptions.done(verb.output, draft.statement(), answer));
   }
@@ -98,7 +98,7 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
   public int revoke(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
-      @Mixin FolderOption to,
+      @Mixin TargetOption to,
       @Parameters(paramLabel = "KEY", description = "The key's id, or its public key file.")
           String revoked,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
@@ -166,7 +166,7 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
           @Nullable Integer threshold,
       @Mixin DirectorOptions directors,
       @Mixin WitnessOptions witnesses,
-      @Mixin FolderOption to) {
+      @Mixin TargetOption to) {
     try {
       List<PublicKeySet> people = root.stream().map(PublicKeys::read).toList();
       ReleaseLog log = to.logOr(() -> Statements.keys(verb.fleet));

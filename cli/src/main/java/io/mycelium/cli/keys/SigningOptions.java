@@ -12,7 +12,7 @@ import io.mycelium.cli.statement.StatementWords;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.release.StatementDraft;
-import io.mycelium.distribution.source.ReleaseFolder;
+import io.mycelium.distribution.source.ReleaseTarget;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Json;
@@ -75,26 +75,26 @@ public final class SigningOptions {
             () -> tell(command, statement.get(), keys, command.fleet.rootKeyFile())));
   }
 
-  /** The same, but to the folder if one is named. */
+  /** The same, but to the folder or registry if one is named. */
   public int tellAsRoot(
       FleetCommand command,
-      FolderOption to,
+      TargetOption to,
       PrivateKeys keys,
       Supplier<ReleaseStatement> statement) {
-    return to.folder()
-        .map(folder -> tell(command, folder, keys, Refusals.ofIllegal(statement)))
+    return to.target()
+        .map(target -> tell(command, target, keys, Refusals.ofIllegal(statement)))
         .orElseGet(() -> tellAsRoot(command, keys, statement));
   }
 
-  /** Appends a statement to a folder's log, or writes it to be signed; prints the outcome. */
+  /** Appends a statement to a target's log, or writes it to be signed; prints the outcome. */
   public int tell(
-      FleetCommand command, ReleaseFolder folder, PrivateKeys keys, ReleaseStatement statement) {
+      FleetCommand command, ReleaseTarget target, PrivateKeys keys, ReleaseStatement statement) {
     if (draft != null) {
       return command.print(
-          drafted(command.output, Statements.draft(folder.requireLog(), statement, draft), draft));
+          drafted(command.output, Statements.draft(target.requireLog(), statement, draft), draft));
     }
     JsonNode answer =
-        FolderOption.answer(folder.append(statement, keys.read(FolderOption.requireKey(key))));
+        TargetOption.answer(target.append(statement, keys.read(TargetOption.requireKey(key))));
     return command.print(done(command.output, statement, answer));
   }
 
@@ -178,7 +178,7 @@ public final class SigningOptions {
                 : "\nThe node that answered has not applied it yet: "
                     + Objects.toString(facts.waitsFor(), ""))
             + (policy.isEmpty() ? "" : "\n" + policy)
-            + FolderOption.trustLine(answer));
+            + TargetOption.trustLine(answer));
   }
 
   /** The refusal of a statement, with advice if its one signature could not be enough. */

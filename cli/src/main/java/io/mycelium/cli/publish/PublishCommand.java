@@ -9,11 +9,10 @@ import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.cli.image.ImageReleases;
 import io.mycelium.cli.image.ImageSource;
-import io.mycelium.cli.image.RegistryOptions;
-import io.mycelium.cli.keys.FolderOption;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
+import io.mycelium.cli.keys.TargetOption;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.release.ReleaseCommand;
@@ -26,7 +25,7 @@ import io.mycelium.distribution.extension.Step;
 import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
-import io.mycelium.distribution.source.ReleaseFolder;
+import io.mycelium.distribution.source.ReleaseTarget;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.client.ApiClient;
@@ -87,9 +86,7 @@ public final class PublishCommand extends FleetCommand {
       description = "Without --key: also takes over a component that other keys have published.")
   private boolean replace;
 
-  @Mixin private final FolderOption to = new FolderOption();
-
-  @Mixin private final RegistryOptions registry = new RegistryOptions();
+  @Mixin private final TargetOption to = new TargetOption();
 
   /** Reads private keys through these. */
   public PublishCommand(PrivateKeys keys) {
@@ -98,8 +95,8 @@ public final class PublishCommand extends FleetCommand {
 
   @Override
   public Integer call() {
-    if (to.folder().isPresent()) {
-      var _ = FolderOption.requireKey(key);
+    if (to.target().isPresent()) {
+      var _ = TargetOption.requireKey(key);
     }
     try {
       if (ProgramFolder.isProgram(folder)) {
@@ -129,7 +126,7 @@ public final class PublishCommand extends FleetCommand {
             "reading the files",
             status ->
                 ProgramFolder.read(
-                    folder, chosen, new ProgramFolder.ImageAccess(registry, status)))) {
+                    folder, chosen, new ProgramFolder.ImageAccess(to.registry(), status)))) {
       ReleaseLog log = logAbout(program.bundle().declaration(), program.images());
       program.notes().forEach(this::note);
       Layout layout = layout(program.bundle());
@@ -147,7 +144,7 @@ public final class PublishCommand extends FleetCommand {
           ProgramFolder.description(folder).getFileName()
               + ", or remove it there to get the next one";
       publish(new Build(bundle, layout, program.fileCount(), versionFile), publisher, log);
-      if (to.folder().isEmpty()) {
+      if (to.target().isEmpty()) {
         SandboxNotes.of(fleet).forEach(warning -> note("warning: " + warning));
       }
     }
@@ -197,7 +194,7 @@ public final class PublishCommand extends FleetCommand {
           "--platform is for programs; a Maven module names its platform in pom.xml");
     }
     // A fleet that can't be reached is reported before the build.
-    if (to.folder().isEmpty()) {
+    if (to.target().isEmpty()) {
       var _ = fleet.client().json(ReleasesApi.LIST_WITNESSES.at());
     }
     MavenBuild build = new MavenBuild(folder.toAbsolutePath().normalize(), List.of(), this::note);
@@ -212,7 +209,7 @@ public final class PublishCommand extends FleetCommand {
 
   private ReleaseLog logAbout(Declaration declared, List<ImageSource> images) {
     ComponentId component = declared.component();
-    Optional<ReleaseFolder> target = to.folder();
+    Optional<ReleaseTarget> target = to.target();
     if (target.isPresent()) {
       if (!images.isEmpty()) {
         throw new RefusedException(
@@ -266,7 +263,7 @@ public final class PublishCommand extends FleetCommand {
               .formatted(name));
     }
     JsonNode answer = during("signing", status -> send(bundle, publisher, status));
-    if (to.folder().isEmpty()) {
+    if (to.target().isEmpty()) {
       awaitKnown(Answers.facts(answer, AppendedStatementFacts.class).index());
     }
     Answers.editable(answer).put("release", declared.component() + "@" + declared.version());
@@ -289,7 +286,7 @@ public final class PublishCommand extends FleetCommand {
       var _ = bundle.sign(publisher, file);
       var signer = new ReleaseCommand.Publisher(file, publisher, null);
       Consumer<String> warnings = warning -> note("warning: " + warning);
-      return to.folder()
+      return to.target()
           .map(target -> ReleaseCommand.publish(target, file, signer, warnings))
           .orElseGet(() -> ReleaseCommand.publish(fleet, file, signer, status, warnings));
     } finally {

@@ -11,11 +11,11 @@ import io.mycelium.cli.client.BundleTransfer;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.PublicKeys;
-import io.mycelium.cli.keys.FolderOption;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.PublisherKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
+import io.mycelium.cli.keys.TargetOption;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
@@ -27,7 +27,7 @@ import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
-import io.mycelium.distribution.source.ReleaseFolder;
+import io.mycelium.distribution.source.ReleaseTarget;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.operator.RefusedException;
@@ -74,7 +74,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int delegate(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
-      @Mixin FolderOption to,
+      @Mixin TargetOption to,
       @Parameters(paramLabel = "PATTERN") String pattern,
       @Parameters(paramLabel = "PUB") Path publisher,
       @Option(
@@ -102,7 +102,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int bound(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
-      @Mixin FolderOption to,
+      @Mixin TargetOption to,
       @Parameters(paramLabel = "PATTERN") String pattern,
       @Parameters(
               paramLabel = "RANGE",
@@ -139,7 +139,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
       description = "Publishes a bundle and copies or uploads it to the fleet, or to a folder.")
   int publish(
       @Mixin FleetCommand verb,
-      @Mixin FolderOption to,
+      @Mixin TargetOption to,
       @Parameters(paramLabel = "FILE") Path file,
       @Option(
               names = "--key",
@@ -152,13 +152,13 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
               description = "Yanks this version of the component with the same statement.")
           @Nullable String replaces) {
     Version earlier = replaces == null ? null : Refusals.ofIllegal(() -> Version.parse(replaces));
-    Optional<ReleaseFolder> folder = to.folder();
+    Optional<ReleaseTarget> target = to.target();
     Path key =
-        named == null && folder.isEmpty() ? usualKey(verb.fleet) : FolderOption.requireKey(named);
+        named == null && target.isEmpty() ? usualKey(verb.fleet) : TargetOption.requireKey(named);
     Publisher publisher = new Publisher(key, keys.read(key), earlier);
     Consumer<String> warnings = warning -> note("warning: " + warning);
-    if (folder.isPresent()) {
-      JsonNode answer = publish(folder.get(), file, publisher, warnings);
+    if (target.isPresent()) {
+      JsonNode answer = publish(target.get(), file, publisher, warnings);
       return print(SigningOptions.done(verb.output, file + " is published.", answer));
     }
     JsonNode answer =
@@ -229,12 +229,12 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
     }
   }
 
-  /** The same for a folder. */
+  /** The same for a folder or a registry. */
   public static JsonNode publish(
-      ReleaseFolder folder, Path file, Publisher publisher, Consumer<String> warnings) {
+      ReleaseTarget target, Path file, Publisher publisher, Consumer<String> warnings) {
     var _ = checked(file, publisher, warnings);
-    return FolderOption.answer(
-        Refusals.ofIllegal(() -> folder.publish(file, publisher.key(), publisher.replaces())));
+    return TargetOption.answer(
+        Refusals.ofIllegal(() -> target.publish(file, publisher.key(), publisher.replaces())));
   }
 
   private static VerifiedManifest checked(
@@ -258,7 +258,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int yank(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
-      @Mixin FolderOption to,
+      @Mixin TargetOption to,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
@@ -277,7 +277,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   int revoke(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
-      @Mixin FolderOption to,
+      @Mixin TargetOption to,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
@@ -293,13 +293,13 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   private int withdraw(
       FleetCommand verb,
       SigningOptions by,
-      FolderOption to,
+      TargetOption to,
       String component,
       Function<ComponentId, ReleaseStatement> statement) {
     ComponentId id = Refusals.ofIllegal(() -> new ComponentId(component));
-    Optional<ReleaseFolder> folder = to.folder();
-    if (folder.isPresent()) {
-      return by.tell(verb, folder.get(), keys, Refusals.ofIllegal(() -> statement.apply(id)));
+    Optional<ReleaseTarget> target = to.target();
+    if (target.isPresent()) {
+      return by.tell(verb, target.get(), keys, Refusals.ofIllegal(() -> statement.apply(id)));
     }
     print(Refusals.ofIllegal(() -> by.tellAsPublisher(verb, statement.apply(id), keys, id)));
     if (!by.isDraft()) {

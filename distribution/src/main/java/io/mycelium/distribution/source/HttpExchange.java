@@ -166,6 +166,11 @@ final class HttpExchange {
     calls.pause(target, settings.retries().backoff(repeated));
   }
 
+  /** Waits before the next request. */
+  void pause(Duration time) {
+    calls.pause(site.base(), time);
+  }
+
   /** Sends a request without retries. A GET goes where its redirects led before, until refused. */
   HttpResponse<InputStream> sendOnce(Request request) {
     URI address = request.target();

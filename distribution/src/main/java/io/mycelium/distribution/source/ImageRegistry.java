@@ -53,6 +53,13 @@ public final class ImageRegistry implements AutoCloseable {
 
   ImageRegistry(URI repository, Optional<Path> ca, List<Path> logins, HttpSettings settings) {
     this.settings = settings;
+    this.site = site(repository, ca, logins, settings, false);
+    this.exchange = new HttpExchange(site, settings);
+  }
+
+  /** A repository as an author reaches it, with tokens that allow uploads if it {@code pushes}. */
+  static WebSite site(
+      URI repository, Optional<Path> ca, List<Path> logins, HttpSettings settings, boolean pushes) {
     URI base = OciRepository.base(repository);
     Optional<Path> login =
         logins.stream()
@@ -65,14 +72,12 @@ public final class ImageRegistry implements AutoCloseable {
                             .isPresent())
             .findFirst();
     // Most public registries keep their layers and their token service on other hosts.
-    this.site =
-        WebSite.open(
-            base,
-            new SourceSettings(repository, ca, login, Set.of(HostRules.ANY), Optional.empty()),
-            settings,
-            false,
-            Optional.of(Authorities.usualAnd(ca, settings.environment())));
-    this.exchange = new HttpExchange(site, settings);
+    return WebSite.open(
+        base,
+        new SourceSettings(repository, ca, login, Set.of(HostRules.ANY), Optional.empty()),
+        settings,
+        pushes,
+        Optional.of(Authorities.usualAnd(ca, settings.environment())));
   }
 
   /** The digest that a tag has now, if the registry tells. Unlike a GET, this is no pull. */

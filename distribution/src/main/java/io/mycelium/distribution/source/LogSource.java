@@ -1,8 +1,10 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.source.access.Addresses;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -10,19 +12,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link StatementFile} beside the bundles of a folder or a web server. Thread-safe. */
+/**
+ * The {@link StatementFile} beside the bundles of a folder, a web server or a registry.
+ * Thread-safe.
+ */
 public final class LogSource implements AutoCloseable {
   /** A server that sends less than this in the time for an answer is given up. */
   private static final long MIN_BYTES = 16 << 10;
 
+  /** The status with which a registry says that it has no log. */
+  private static final int NO_LOG = 404;
+
   private final URI address;
   private final HttpSettings settings;
   private final @Nullable WebSite site;
+  private final boolean isRegistry;
 
   /** The entity tag of the last file that {@link #readIfChanged} has read without a failure. */
   private volatile @Nullable String tag;
@@ -33,25 +43,45 @@ public final class LogSource implements AutoCloseable {
     void of(StatementFile.Reader file) throws IOException;
   }
 
-  private LogSource(URI address, HttpSettings settings, @Nullable WebSite site) {
+  @FunctionalInterface
+  private interface Body {
+    void read(InputStream in) throws IOException;
+  }
+
+  private LogSource(
+      URI address, HttpSettings settings, @Nullable WebSite site, boolean isRegistry) {
+    this.isRegistry = isRegistry;
     this.address = address;
     this.settings = settings;
     this.site = site;
   }
 
-  /** The log of a source; empty for a registry or a Maven repository, which hold only bundles. */
+  /** The log of a source; empty for a Maven repository, which holds only bundles. */
   public static Optional<LogSource> of(SourceSettings source, HttpSettings settings) {
     URI base = source.address();
     return switch (String.valueOf(base.getScheme()).toLowerCase(Locale.ROOT)) {
       case "file" ->
           Optional.of(
-              new LogSource(Path.of(base).resolve(StatementFile.NAME).toUri(), settings, null));
+              new LogSource(
+                  Path.of(base).resolve(StatementFile.NAME).toUri(), settings, null, false));
       case "http", "https" -> {
         WebSite site = WebSite.open(base, source, settings);
-        yield Optional.of(new LogSource(site.resolve(StatementFile.NAME), settings, site));
+        yield Optional.of(new LogSource(site.resolve(StatementFile.NAME), settings, site, false));
       }
+      case OciRepository.SCHEME, OciRepository.PLAIN_SCHEME ->
+          Optional.of(
+              ofRegistry(base, settings, WebSite.open(OciRepository.base(base), source, settings)));
       default -> Optional.empty();
     };
+  }
+
+  static LogSource ofRegistry(URI address, HttpSettings settings, WebSite site) {
+    return new LogSource(address, settings, site, true);
+  }
+
+  /** Whether a failure only says that this is a registry without a log, such as a mirror. */
+  public boolean isOnlyForBundles(SourceException failure) {
+    return isRegistry && failure.status() == NO_LOG;
   }
 
   /**
@@ -70,11 +100,15 @@ public final class LogSource implements AutoCloseable {
 
   private boolean read(Reading reading, boolean isFollowing) {
     try {
+      Body body = in -> reading.of(new StatementFile.Reader(toString(), in));
       if (site != null) {
-        return fetch(new HttpExchange(site, settings), reading, isFollowing);
+        HttpExchange exchange = new HttpExchange(site, settings);
+        return isRegistry
+            ? pull(new RegistryLog(site, exchange), body, isFollowing)
+            : fetch(exchange, body, isFollowing);
       }
       try (InputStream in = Files.newInputStream(Path.of(address))) {
-        reading.of(new StatementFile.Reader(toString(), in));
+        body.read(in);
         return true;
       }
     } catch (IOException e) {
@@ -82,8 +116,39 @@ public final class LogSource implements AutoCloseable {
     }
   }
 
-  private boolean fetch(HttpExchange exchange, Reading reading, boolean isFollowing)
-      throws IOException {
+  private boolean pull(RegistryLog registry, Body body, boolean isFollowing) throws IOException {
+    String version = isFollowing ? registry.version().orElse(null) : null;
+    if (version != null && version.equals(tag)) {
+      return false;
+    }
+    Digest file =
+        registry
+            .file()
+            .orElseThrow(
+                () ->
+                    SourceException.answered(
+                        NO_LOG, "%s has no %s".formatted(this, StatementFile.NAME)));
+    pull(registry.site(), file, body);
+    if (isFollowing) {
+      tag = version;
+    }
+    return true;
+  }
+
+  /** Stores a registry's file of the log, unchecked. */
+  void download(Digest file, Path target) throws IOException {
+    try (OutputStream out = Files.newOutputStream(target)) {
+      pull(Objects.requireNonNull(site), file, in -> in.transferTo(out));
+    }
+  }
+
+  private void pull(WebSite registry, Digest file, Body body) throws IOException {
+    HttpExchange exchange = new HttpExchange(registry, settings);
+    URI blob = OciRepository.blob(registry, file);
+    receive(exchange, exchange.send(HttpExchange.Request.get(blob, Map.of())), body);
+  }
+
+  private boolean fetch(HttpExchange exchange, Body body, boolean isFollowing) throws IOException {
     String known = isFollowing ? tag : null;
     // A cache on the way must not hold back a revocation.
     Map<String, String> headers =
@@ -95,17 +160,22 @@ public final class LogSource implements AutoCloseable {
       HttpExchange.discard(answer.body());
       return false;
     }
+    receive(exchange, answer, body);
+    if (isFollowing) {
+      tag = answer.headers().firstValue("ETag").orElse(null);
+    }
+    return true;
+  }
+
+  private void receive(HttpExchange exchange, HttpResponse<InputStream> answer, Body body)
+      throws IOException {
     if (answer.statusCode() != 200) {
       throw exchange.refused(answer);
     }
     CompletableFuture<Boolean> stalled = new CompletableFuture<>();
     watch(exchange, stalled);
     try (InputStream in = answer.body()) {
-      reading.of(new StatementFile.Reader(toString(), in));
-      if (isFollowing) {
-        tag = answer.headers().firstValue("ETag").orElse(null);
-      }
-      return true;
+      body.read(in);
     } catch (IOException e) {
       throw stalled.getNow(false)
           ? new IOException(

@@ -74,21 +74,42 @@ record OciManifest(Blob bundle, Digest root, @Nullable Blob pieces) {
   }
 
   byte[] encoded(String name) {
+    Map<String, @Nullable Object> layer = descriptor(BUNDLE_TYPE, bundle);
+    layer.put("annotations", Map.of("org.opencontainers.image.title", name + ".bundle"));
+    return artifact(
+        BUNDLE_TYPE,
+        pieces == null ? empty() : descriptor(PIECES_TYPE, pieces),
+        layer,
+        Map.of(ROOT, root.hex()));
+  }
+
+  /** The manifest of an artifact with one layer and the empty configuration. */
+  static byte[] ofOneFile(
+      String type, Map<String, @Nullable Object> layer, Map<String, String> annotations) {
+    return artifact(type, empty(), layer, annotations);
+  }
+
+  private static byte[] artifact(
+      String type,
+      Map<String, @Nullable Object> config,
+      Map<String, @Nullable Object> layer,
+      Map<String, String> annotations) {
     Map<String, @Nullable Object> manifest = new LinkedHashMap<>();
     manifest.put("schemaVersion", 2);
     manifest.put("mediaType", MEDIA_TYPE);
-    manifest.put("artifactType", BUNDLE_TYPE);
-    manifest.put(
-        "config",
-        pieces == null ? descriptor(EMPTY_TYPE, Blob.of(EMPTY)) : descriptor(PIECES_TYPE, pieces));
-    Map<String, @Nullable Object> layer = descriptor(BUNDLE_TYPE, bundle);
-    layer.put("annotations", Map.of("org.opencontainers.image.title", name + ".bundle"));
+    manifest.put("artifactType", type);
+    manifest.put("config", config);
     manifest.put("layers", List.of(layer));
-    manifest.put("annotations", Map.of(ROOT, root.hex()));
+    manifest.put("annotations", annotations);
     return Json.bytes(manifest);
   }
 
-  private static Map<String, @Nullable Object> descriptor(String type, Blob blob) {
+  /** The descriptor of the empty configuration. */
+  static Map<String, @Nullable Object> empty() {
+    return descriptor(EMPTY_TYPE, Blob.of(EMPTY));
+  }
+
+  static Map<String, @Nullable Object> descriptor(String type, Blob blob) {
     Map<String, @Nullable Object> descriptor = new LinkedHashMap<>();
     descriptor.put("mediaType", type);
     descriptor.put("digest", written(blob.digest()));
@@ -119,7 +140,7 @@ record OciManifest(Blob bundle, Digest root, @Nullable Blob pieces) {
   }
 
   /** Parses a descriptor; null if it is absent, malformed or of another type. */
-  private static @Nullable Blob blob(String type, @Nullable Object descriptor) {
+  static @Nullable Blob blob(String type, @Nullable Object descriptor) {
     return descriptor instanceof Map<?, ?> fields
             && type.equals(fields.get("mediaType"))
             && fields.get("digest") instanceof String digest

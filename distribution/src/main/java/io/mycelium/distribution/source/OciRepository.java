@@ -109,36 +109,60 @@ final class OciRepository implements BundleTarget {
     return site.resolve("manifests/" + OciManifest.tag(layout));
   }
 
-  private static URI blob(WebSite site, Digest digest) {
+  static URI blob(WebSite site, Digest digest) {
     return site.resolve("blobs/" + OciManifest.written(digest));
   }
 
   @Override
   public boolean put(ContentLayout layout, Path file) {
+    Optional<Runnable> tagging = upload(layout, file);
+    tagging.ifPresent(Runnable::run);
+    return tagging.isPresent();
+  }
+
+  /** Uploads a bundle, and returns the short step that tags it; empty if it is there already. */
+  Optional<Runnable> upload(ContentLayout layout, Path file) {
     HttpExchange exchange = new HttpExchange(site, settings);
     try {
       OciManifest.Blob bundle = new OciManifest.Blob(digest(file), Files.size(file));
       if (isThere(exchange, manifestAddress(site, layout), bundle, layout.root())) {
-        return false;
+        return Optional.empty();
       }
       putBlob(exchange, bundle.digest(), BodyPublishers.ofFile(file));
       Optional<byte[]> pieces = PieceFile.list(file, layout, OciManifest.MAX_PIECES_BYTES);
-      HttpResponse<InputStream> answer = putManifest(exchange, layout, bundle, pieces);
-      if (pieces.isPresent() && MAY_TAKE_NO_LIST.contains(answer.statusCode())) {
-        LOG.warn(
-            "{} answered {} to {} with a list of its pieces: this registry may take none, so the"
-                + " bundle is put there without",
-            site.base(),
-            answer.statusCode(),
-            layout.name());
-        HttpExchange.discard(answer.body());
-        answer = putManifest(exchange, layout, bundle, Optional.empty());
-      }
-      require(exchange, answer, 201);
-      return true;
+      return Optional.of(() -> tag(exchange, layout, bundle, pieces));
     } catch (IOException e) {
       throw new SourceException("cannot read %s: %s".formatted(file, e), e);
     }
+  }
+
+  /** Uploads a file, and the empty configuration that its manifest needs. */
+  OciManifest.Blob upload(Path file) throws IOException {
+    HttpExchange exchange = new HttpExchange(site, settings);
+    byte[] config = OciManifest.emptyConfiguration();
+    putBlob(exchange, Digest.of(config), BodyPublishers.ofByteArray(config));
+    OciManifest.Blob blob = new OciManifest.Blob(digest(file), Files.size(file));
+    putBlob(exchange, blob.digest(), BodyPublishers.ofFile(file));
+    return blob;
+  }
+
+  private void tag(
+      HttpExchange exchange,
+      ContentLayout layout,
+      OciManifest.Blob bundle,
+      Optional<byte[]> pieces) {
+    HttpResponse<InputStream> answer = putManifest(exchange, layout, bundle, pieces);
+    if (pieces.isPresent() && MAY_TAKE_NO_LIST.contains(answer.statusCode())) {
+      LOG.warn(
+          "{} answered {} to {} with a list of its pieces: this registry may take none, so the"
+              + " bundle is put there without",
+          site.base(),
+          answer.statusCode(),
+          layout.name());
+      HttpExchange.discard(answer.body());
+      answer = putManifest(exchange, layout, bundle, Optional.empty());
+    }
+    require(exchange, answer, 201);
   }
 
   /** Puts the manifest there, after its configuration: the list of pieces, or the empty one. */
@@ -185,7 +209,7 @@ final class OciRepository implements BundleTarget {
     return Request.get(address, Map.of("Accept", OciManifest.MEDIA_TYPE));
   }
 
-  private static Digest digest(Path file) throws IOException {
+  static Digest digest(Path file) throws IOException {
     MessageDigest sha256 = Digest.sha256();
     try (InputStream in = new DigestInputStream(Files.newInputStream(file), sha256)) {
       in.transferTo(OutputStream.nullOutputStream());
@@ -197,7 +221,7 @@ final class OciRepository implements BundleTarget {
   private void putBlob(HttpExchange exchange, Digest digest, BodyPublisher bytes) {
     for (int repeated = 0; !hasBlob(exchange, digest); repeated++) {
       try {
-        upload(exchange, digest, bytes);
+        sendBlob(exchange, digest, bytes);
         return;
       } catch (SourceException e) {
         if (!e.isTemporary() || repeated == settings.retries().max()) {
@@ -221,7 +245,7 @@ final class OciRepository implements BundleTarget {
     }
   }
 
-  private void upload(HttpExchange exchange, Digest digest, BodyPublisher bytes) {
+  private void sendBlob(HttpExchange exchange, Digest digest, BodyPublisher bytes) {
     Request begin =
         new Request("POST", site.resolve("blobs/uploads/"), Map.of(), BodyPublishers.noBody());
     HttpResponse<?> begun = require(exchange, exchange.sendOnce(begin), 202);
@@ -232,7 +256,7 @@ final class OciRepository implements BundleTarget {
     require(exchange, exchange.sendOnce(new Request("PUT", whole, type, bytes)), 201);
   }
 
-  private static HttpResponse<?> require(
+  static HttpResponse<?> require(
       HttpExchange exchange, HttpResponse<InputStream> response, int expected) {
     if (response.statusCode() != expected) {
       throw exchange.refused(response);

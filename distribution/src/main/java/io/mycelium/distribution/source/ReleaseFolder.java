@@ -1,40 +1,40 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.api.Version;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
-import io.mycelium.distribution.bundle.BundleReader;
-import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
-import io.mycelium.distribution.bundle.ContentLayout;
-import io.mycelium.distribution.bundle.VerifiedManifest;
-import io.mycelium.distribution.release.AppendResult;
 import io.mycelium.distribution.release.AppendResult.Appended;
 import io.mycelium.distribution.release.ReleaseLog;
-import io.mycelium.distribution.release.ReleaseStatement;
-import io.mycelium.distribution.release.SignedStatement;
-import io.mycelium.distribution.trust.NamePattern;
-import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes bundles and their release log into a folder that any web server can serve.
  *
  * <p>Writers take turns through a file lock. Each file is replaced in one step, a bundle before the
  * log that names it, and the log only grows. So readers need no lock, and a writer may be killed at
- * any moment. All calls block, and throw {@link SourceException} for a refusal or a failure.
+ * any moment.
  */
-public final class ReleaseFolder {
+public final class ReleaseFolder extends ReleaseTarget {
   private static final String LOCK = ".releases.lock";
+  private static final Logger LOG = LoggerFactory.getLogger(ReleaseFolder.class);
 
   /**
    * Closing any channel of a file drops the locks of the whole process, so its threads take turns
@@ -51,7 +51,12 @@ public final class ReleaseFolder {
     this.logFile = this.folder.resolve(StatementFile.NAME);
   }
 
-  /** The log, verified under the root that it names; empty if there is none yet. */
+  /** Whether this folder is the other one, or lies in it. */
+  public boolean isBelow(Path other) {
+    return folder.startsWith(other.toAbsolutePath().normalize());
+  }
+
+  @Override
   public Optional<ReleaseLog> log() {
     try {
       return Files.notExists(logFile)
@@ -64,65 +69,27 @@ public final class ReleaseFolder {
     }
   }
 
-  /** The log; refuses a folder without one. */
-  public ReleaseLog requireLog() {
-    return log()
-        .orElseThrow(
-            () ->
-                new SourceException(
-                    "%s has no %s: name the folder that you have published to"
-                        .formatted(folder, StatementFile.NAME)));
-  }
-
-  /** Publishes a bundle that replaces no version. */
-  public Appended publish(Path bundle, SigningKey key) {
-    return publish(bundle, key, null);
-  }
-
-  /**
-   * Verifies and publishes a bundle file that the key has signed; safe to repeat. The key of the
-   * first publication becomes the root of a new log, and may publish all names.
-   *
-   * @param replaces a version that the same statement yanks
-   * @throws VerificationException if the bundle is damaged, or the key has not signed it
-   */
-  public Appended publish(Path bundle, SigningKey key, @Nullable Version replaces) {
-    VerifiedManifest verified = verified(bundle, key);
-    ReleaseStatement.Publish statement = ReleaseStatement.Publish.of(verified).replacing(replaces);
+  @Override
+  Appended change(Function<Optional<ReleaseLog>, Change> decision) {
     return locked(
         () -> {
-          Optional<ReleaseLog> stored = log();
-          ReleaseLog before = stored.orElseGet(() -> selfDelegated(key));
-          if (replaces != null && before.release(statement.component(), replaces).isEmpty()) {
-            throw new SourceException(
-                "%s %s was never published to %s, so it can't be replaced"
-                    .formatted(statement.component(), replaces, folder));
+          Change change = decision.apply(log());
+          if (change.beginning() != null) {
+            write(change.beginning(), () -> {});
           }
-          Appended after = accepted(before, statement, key);
-          if (stored.isEmpty()) {
-            // INVARIANT: bundles without a log are never left by a killed writer.
-            write(before, () -> {});
+          if (change.bundle() != null) {
+            new DirectoryTarget(folder).put(change.bundle().layout(), change.bundle().file());
           }
-          new DirectoryTarget(folder).put(ContentLayout.of(verified.manifest()), bundle);
-          return written(after);
+          if (change.after().fresh()) {
+            write(change.after().log(), () -> {});
+          }
+          return change.after();
         });
   }
 
-  /**
-   * Signs and appends a statement other than a publication; safe to repeat. A delegation may begin
-   * a new log, whose root is then the signing key.
-   */
-  public Appended append(ReleaseStatement statement, SigningKey key) {
-    if (!(statement instanceof ReleaseStatement.Delegate)) {
-      requireLog();
-    }
-    return locked(() -> written(accepted(log().orElseGet(() -> begun(key)), statement, key)));
-  }
-
-  /** Appends a statement that several keys have signed. */
-  public Appended append(SignedStatement statement) {
-    requireLog();
-    return locked(() -> written(accepted(requireLog(), statement)));
+  @Override
+  boolean hasBundles() {
+    return files().stream().anyMatch(file -> file.toString().endsWith(BundleFiles.ENDING));
   }
 
   /**
@@ -136,52 +103,6 @@ public final class ReleaseFolder {
           write(log, () -> bundles.accept(new DirectoryTarget(folder)));
           return log;
         });
-  }
-
-  private static VerifiedManifest verified(Path bundle, SigningKey key) {
-    try (BundleReader reader = BundleReader.open(bundle)) {
-      VerifiedManifest verified =
-          ComponentSignatureVerifier.verify(reader.envelope(), key.publicKeys());
-      reader.verifyContent(verified);
-      return verified;
-    } catch (IOException e) {
-      throw new SourceException("%s can't be read: %s".formatted(bundle, e), e);
-    }
-  }
-
-  private ReleaseLog selfDelegated(SigningKey key) {
-    var everyName = new ReleaseStatement.Delegate(NamePattern.ALL, key.publicKeys());
-    return accepted(begun(key), everyName, key).log();
-  }
-
-  /** A second log in place of a lost one would undo its revocations for each new reader. */
-  private ReleaseLog begun(SigningKey root) {
-    if (files().stream().anyMatch(file -> file.toString().endsWith(BundleFiles.ENDING))) {
-      throw new SourceException(
-          "%s has bundles but no %s: put that file back, or name a folder without bundles to begin a new log"
-              .formatted(folder, StatementFile.NAME));
-    }
-    return ReleaseLog.rootedIn(root.publicKeys());
-  }
-
-  private Appended accepted(ReleaseLog log, ReleaseStatement statement, SigningKey key) {
-    return accepted(log, SignedStatement.sign(statement, log.firstKey().id(), key));
-  }
-
-  private Appended accepted(ReleaseLog log, SignedStatement statement) {
-    return switch (log.append(statement)) {
-      case Appended appended -> appended;
-      case AppendResult.Refused(var reason, String message) ->
-          throw new SourceException(
-              "the release log in %s refuses this: %s: %s".formatted(folder, reason, message));
-    };
-  }
-
-  private Appended written(Appended appended) throws IOException {
-    if (appended.fresh()) {
-      write(appended.log(), () -> {});
-    }
-    return appended;
   }
 
   private void write(ReleaseLog log, Runnable beforeItAppears) throws IOException {
@@ -204,29 +125,45 @@ public final class ReleaseFolder {
   }
 
   @FunctionalInterface
-  private interface Change<T> {
+  private interface Work<T> {
     T run() throws IOException;
   }
 
-  private <T> T locked(Change<T> change) {
+  private <T> T locked(Work<T> work) {
     synchronized (THREADS) {
-      try (FileChannel lock =
-              FileChannel.open(
-                  Files.createDirectories(folder).resolve(LOCK),
-                  StandardOpenOption.CREATE,
-                  StandardOpenOption.WRITE);
+      try (FileChannel lock = FileChannel.open(lockFile(), StandardOpenOption.WRITE);
           var _ = lock.lock()) {
         for (Path file : files()) {
           if (AtomicFile.isAbandoned(file) && isOurs(file)) {
             Files.deleteIfExists(file);
           }
         }
-        return change.run();
+        return work.run();
       } catch (IOException e) {
         throw new SourceException(
             "%s can't be written: %s; it is safe to repeat the command".formatted(folder, e), e);
       }
     }
+  }
+
+  /** Taking a lock needs the right to write its file, so all who may write the folder get that. */
+  private Path lockFile() throws IOException {
+    Path file = Files.createDirectories(folder).resolve(LOCK);
+    try {
+      Files.createFile(file);
+    } catch (FileAlreadyExistsException ofEarlierWriter) {
+      return file;
+    }
+    try {
+      PosixFileAttributes ofFolder = Files.readAttributes(folder, PosixFileAttributes.class);
+      Set<PosixFilePermission> rights = new HashSet<>(ofFolder.permissions());
+      rights.removeAll(PosixFilePermissions.fromString("--x--x--x"));
+      Files.setPosixFilePermissions(file, rights);
+      Files.getFileAttributeView(file, PosixFileAttributeView.class).setGroup(ofFolder.group());
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.debug("{} did not get the rights of its folder: {}", file, e.toString());
+    }
+    return file;
   }
 
   private static boolean isOurs(Path draft) {
@@ -240,5 +177,10 @@ public final class ReleaseFolder {
     } catch (IOException e) {
       throw new SourceException("%s can't be read: %s".formatted(folder, e), e);
     }
+  }
+
+  @Override
+  public String toString() {
+    return folder.toString();
   }
 }

@@ -1,9 +1,11 @@
 package io.mycelium.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.distribution.release.AppendResult.Appended;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.ReleaseFolder;
+import io.mycelium.distribution.source.ReleaseTarget;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
@@ -12,35 +14,41 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The option with which a command uses the release log of a folder, and needs no fleet. */
-public final class FolderOption {
+/**
+ * The options with which a command uses the release log of a folder or a registry, and no fleet.
+ */
+public final class TargetOption {
   @Option(
       names = "--to",
-      paramLabel = "FOLDER",
+      paramLabel = "PLACE",
       description =
-          "Uses the release log in this folder, which a web server can serve, instead of a fleet's.")
-  private @Nullable Path folder;
+          "Uses the release log in this folder, or in a registry such as oci://registry.example/acme, instead of a fleet's.")
+  private @Nullable String place;
 
-  /** The folder; empty if the command is for a fleet. */
-  public Optional<ReleaseFolder> folder() {
-    if (folder != null && folder.toString().matches("[a-z+]{3,}:/.*")) {
-      throw new RefusedException(
-          "--to takes the path of a folder, not an address: publish to a folder, and let a web server serve it");
-    }
-    return Optional.ofNullable(folder).map(ReleaseFolder::new);
+  @Mixin private final RegistryOptions registry = new RegistryOptions();
+
+  /** The folder or registry; empty if the command is for a fleet. */
+  public Optional<ReleaseTarget> target() {
+    return Optional.ofNullable(place)
+        .map(name -> ReleaseTarget.of(name, Path.of(""), registry.ca(), registry.logins()));
+  }
+
+  /** The login and the authorities, which are also those for the registry of an image. */
+  public RegistryOptions registry() {
+    return registry;
   }
 
   /** Whether a folder is named, and is this one or lies in it. */
   public boolean isBelow(Path other) {
-    return folder != null
-        && folder.toAbsolutePath().normalize().startsWith(other.toAbsolutePath().normalize());
+    return target().orElse(null) instanceof ReleaseFolder folder && folder.isBelow(other);
   }
 
-  /** The folder's log, or else the fleet's. */
+  /** The target's log, or else the fleet's. */
   public ReleaseLog logOr(Supplier<ReleaseLog> ofFleet) {
-    return folder().map(ReleaseFolder::requireLog).orElseGet(ofFleet);
+    return target().map(ReleaseTarget::requireLog).orElseGet(ofFleet);
   }
 
   /** Refuses a command without a key, because only a fleet has default keys. */
@@ -52,7 +60,7 @@ public final class FolderOption {
     return key;
   }
 
-  /** The folder's answer in the form of a fleet's, and the root that its readers must trust. */
+  /** The target's answer in the form of a fleet's, and the root that its readers must trust. */
   public static JsonNode answer(Appended appended) {
     return Json.MAPPER.valueToTree(
         new Resource(
@@ -63,9 +71,9 @@ public final class FolderOption {
                 "trust", appended.log().firstKey().id().hex())));
   }
 
-  /** The line that tells a publisher what the folder's readers must trust. */
+  /** The line that tells a publisher what the log's readers must trust. */
   static String trustLine(JsonNode answer) {
     JsonNode trust = answer.at("/facts/trust");
-    return trust.isTextual() ? "\nReaders of the folder trust the root " + trust.asText() : "";
+    return trust.isTextual() ? "\nReaders of this log trust the root " + trust.asText() : "";
   }
 }
