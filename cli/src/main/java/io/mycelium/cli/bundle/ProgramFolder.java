@@ -1,12 +1,12 @@
 package io.mycelium.cli.bundle;
 
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.Sboms;
 import io.mycelium.cli.image.CondaEnvironment;
 import io.mycelium.cli.image.ImageSource;
 import io.mycelium.cli.image.ProgramSbom;
-import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.TextFile;

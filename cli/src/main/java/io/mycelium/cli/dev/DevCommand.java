@@ -1,10 +1,10 @@
 package io.mycelium.cli.dev;
 
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Refusals;

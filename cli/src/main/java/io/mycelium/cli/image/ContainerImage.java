@@ -1,5 +1,6 @@
 package io.mycelium.cli.image;
 
+import io.mycelium.cli.base.RegistryOptions;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.output.TransferProgress;

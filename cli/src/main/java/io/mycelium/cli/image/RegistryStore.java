@@ -1,5 +1,6 @@
 package io.mycelium.cli.image;
 
+import io.mycelium.cli.base.RegistryOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.source.ImageRegistry;
@@ -39,7 +40,7 @@ record RegistryStore(ImageRegistry registry, String version, RegistryCache cache
         new ImageRegistry(repository, options.ca(), options.logins()),
         Objects.requireNonNullElse(
             parts.group("digest"), Objects.requireNonNullElse(parts.group("tag"), "latest")),
-        options.cache());
+        new RegistryCache(options.cache()));
   }
 
   /** The refusal does not repeat the text, which may hold a password. */

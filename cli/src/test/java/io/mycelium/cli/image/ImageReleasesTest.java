@@ -2,6 +2,7 @@ package io.mycelium.cli.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.cli.bundle.ProgramFolder;

@@ -3,6 +3,7 @@ package io.mycelium.cli.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;

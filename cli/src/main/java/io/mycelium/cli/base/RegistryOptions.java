@@ -1,4 +1,4 @@
-package io.mycelium.cli.image;
+package io.mycelium.cli.base;
 
 import io.mycelium.distribution.source.access.Environment;
 import java.io.IOException;
@@ -32,15 +32,16 @@ public final class RegistryOptions {
     this(Environment.SYSTEM);
   }
 
-  RegistryOptions(Environment environment) {
+  /** Options with the defaults of an environment. */
+  public RegistryOptions(Environment environment) {
     this.environment = environment;
   }
 
-  RegistryCache cache() {
-    return new RegistryCache(
-        below("XDG_CACHE_HOME", "mycelium/images")
-            .filter(Path::isAbsolute)
-            .or(() -> below("HOME", ".cache/mycelium/images")));
+  /** The folder for downloaded images; empty if this user has none. */
+  public Optional<Path> cache() {
+    return below("XDG_CACHE_HOME", "mycelium/images")
+        .filter(Path::isAbsolute)
+        .or(() -> below("HOME", ".cache/mycelium/images"));
   }
 
   /** A PEM file with further authorities. */
