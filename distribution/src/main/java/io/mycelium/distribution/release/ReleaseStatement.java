@@ -55,11 +55,10 @@ public sealed interface ReleaseStatement {
       this(next, false);
     }
 
-    /** The rotation of a log's root, which ends what the first root has delegated to itself. */
+    /** The rotation of a log's root, which ends the first key's names while that key is in it. */
     public static Rotate of(ReleaseLog log, RootOfTrust next) {
-      return new Rotate(
-          next,
-          log.root().version() == 1 && !log.trust().patternsOf(log.firstKey().id()).isEmpty());
+      KeyId first = log.firstKey().id();
+      return new Rotate(next, log.root().key(first).isPresent() && !log.trust().patternsOf(first).isEmpty());
     }
   }
 

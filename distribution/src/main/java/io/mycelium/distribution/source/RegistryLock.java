@@ -69,9 +69,11 @@ final class RegistryLock {
       }
       write.run();
     }
-    if (nanos.getAsLong() - end <= 0) {
-      tags.write(LOCK, FREE);
+    // The next holder may have read the tags before a late write arrived.
+    if (nanos.getAsLong() - end > 0) {
+      return false;
     }
+    tags.write(LOCK, FREE);
     return holds;
   }
 

@@ -110,8 +110,8 @@ final class ReleaseRegistry extends ReleaseTarget {
           if (!before.equals(Optional.of(file.digest()))) {
             writes.add(() -> tags.setFile(file));
           }
-          return writes.isEmpty()
-              || new RegistryLock(tags, lease, System::nanoTime, tags.exchange()::pause)
+          // Without writes, the lock confirms that no other writer is about to replace this log.
+          return new RegistryLock(tags, lease, System::nanoTime, tags.exchange()::pause)
                   .writeIf(() -> tags.file().equals(before), writes);
         });
   }

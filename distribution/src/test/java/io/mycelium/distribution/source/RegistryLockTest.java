@@ -92,6 +92,12 @@ final class RegistryLockTest {
   }
 
   @Test
+  void holder_whoseLastWriteWasLate_isNotToldThatItHolds() {
+    assertThat(writer(() -> {}).writeIf(() -> true, List.of(() -> pass(RegistryLock.LEASE))))
+        .isFalse();
+  }
+
+  @Test
   void holder_thatWasSuspended_writesNothingMore() {
     List<Runnable> writes = List.of(() -> pass(RegistryLock.LEASE), () -> written.add("late"));
 

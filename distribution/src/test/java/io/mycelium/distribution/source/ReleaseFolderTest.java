@@ -166,6 +166,18 @@ final class ReleaseFolderTest {
   }
 
   @Test
+  void rotation_thatRemovesTheFirstKeyFromALaterRoot_endsItsNamesToo() throws IOException {
+    folder().publish(bundle("1.0.0", "one", PUBLISHER), PUBLISHER);
+    KeyGroup both = KeyGroup.of(1, List.of(ROOT.publicKeys(), PUBLISHER.publicKeys()));
+    KeyGroup root = KeyGroup.of(1, List.of(ROOT.publicKeys()));
+    ReleaseLog shared = rotate(new ReleaseStatement.Rotate(new RootOfTrust(2, both, both)));
+
+    ReleaseLog log = rotate(ReleaseStatement.Rotate.of(shared, new RootOfTrust(3, root, root)));
+
+    assertThat(log.trust().allows(PUBLISHER.id(), APP)).isFalse();
+  }
+
+  @Test
   void rotation_asEarlierVersionsWroteIt_endsNoDelegation() throws IOException {
     folder()
         .append(new ReleaseStatement.Delegate(NamePattern.ALL, PUBLISHER.publicKeys()), PUBLISHER);
