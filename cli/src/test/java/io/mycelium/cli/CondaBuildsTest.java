@@ -3,10 +3,10 @@ package io.mycelium.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.Sboms;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.image.ImageReleases;

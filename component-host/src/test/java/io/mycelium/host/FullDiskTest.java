@@ -71,16 +71,14 @@ final class FullDiskTest extends HostFixture {
   }
 
   @Test
-  void load_ofACachedBundleOnAFullDisk_fails_andTheNextAcquireWorks() throws IOException {
+  void load_ofACachedBundle_copiesNothing_andSoWorksOnAFullDisk() throws IOException {
     publisher.publish("greeter", "1.0.0");
     try (var _ = mount();
         ComponentHost host = builder().grace(Duration.ZERO).start()) {
       var _ = served(host);
       awaitEvent("slot-unloaded", "greeter 1.0.0");
-      Path filler = fill();
-      assertFails(Reason.DISK, () -> greeter(host)).contains("space");
+      var _ = fill();
 
-      Files.delete(filler);
       assertThat(served(host)).isEqualTo("1.0.0");
     }
   }

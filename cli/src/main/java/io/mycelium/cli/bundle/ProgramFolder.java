@@ -1,9 +1,9 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.Sboms;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.image.CondaEnvironment;
 import io.mycelium.cli.image.ImageSource;
 import io.mycelium.cli.image.ProgramSbom;

@@ -1,8 +1,8 @@
 package io.mycelium.cli.dev;
 
-import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.base.BaseCommand;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;

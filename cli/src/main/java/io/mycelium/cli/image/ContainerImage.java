@@ -1,8 +1,8 @@
 package io.mycelium.cli.image;
 
-import io.mycelium.cli.base.RegistryOptions;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleLimits;

@@ -1,7 +1,7 @@
 package io.mycelium.cli.image;
 
-import io.mycelium.cli.base.RegistryOptions;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.source.ImageRegistry;
 import io.mycelium.distribution.source.SourceException;

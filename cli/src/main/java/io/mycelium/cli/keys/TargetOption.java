@@ -1,7 +1,7 @@
 package io.mycelium.cli.keys;
 
-import io.mycelium.cli.base.RegistryOptions;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.distribution.release.AppendResult.Appended;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.ReleaseFolder;

@@ -2,9 +2,9 @@ package io.mycelium.cli.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.cli.base.RegistryOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,6 +12,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.airlift.compress.v3.zstd.ZstdOutputStream;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Declaration;

@@ -58,7 +58,8 @@ public sealed interface ReleaseStatement {
     /** The rotation of a log's root, which ends the first key's names while that key is in it. */
     public static Rotate of(ReleaseLog log, RootOfTrust next) {
       KeyId first = log.firstKey().id();
-      return new Rotate(next, log.root().key(first).isPresent() && !log.trust().patternsOf(first).isEmpty());
+      return new Rotate(
+          next, log.root().key(first).isPresent() && !log.trust().patternsOf(first).isEmpty());
     }
   }
 

@@ -112,7 +112,7 @@ final class ReleaseRegistry extends ReleaseTarget {
           }
           // Without writes, the lock confirms that no other writer is about to replace this log.
           return new RegistryLock(tags, lease, System::nanoTime, tags.exchange()::pause)
-                  .writeIf(() -> tags.file().equals(before), writes);
+              .writeIf(() -> tags.file().equals(before), writes);
         });
   }
 
