@@ -88,6 +88,15 @@ final class DirectCallsTest extends HostFixture {
   }
 
   @Test
+  void call_whoseWorkerIsInterrupted_fails_andItsCallerIsNot() throws IOException {
+    publisher.publish("greeter", "1.0.0");
+    Greeter service = greeter(start(direct())).service();
+
+    assertThatThrownBy(() -> service.greet("worker")).isInstanceOf(ServiceFailedException.class);
+    assertThat(Thread.interrupted()).isFalse();
+  }
+
+  @Test
   void call_ofARevokedRelease_fails_andItsCallerIsNotInterrupted() throws Exception {
     publisher.publish("greeter", "1.0.0");
     ComponentHost host = start(direct());

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ public final class Sample implements Component, Greeter, Speller {
             yield "";
           }
           case "thread" -> thread();
+          case "worker" -> throw new CompletionException(new InterruptedException("a worker"));
           case "pid" -> Long.toString(ProcessHandle.current().pid());
           case "module" -> String.valueOf(Sample.class.getModule().getName());
           case "pekko" -> finds("org.apache.pekko.actor.ActorSystem");

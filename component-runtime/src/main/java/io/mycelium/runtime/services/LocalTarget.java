@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -140,7 +142,11 @@ public final class LocalTarget implements Target {
     }
   }
 
+  /** The failure of a future has the interrupt of another thread. */
   private static boolean isInterrupt(Throwable thrown) {
+    if (thrown instanceof ExecutionException || thrown instanceof CompletionException) {
+      return false;
+    }
     try {
       return thrown instanceof InterruptedException
           || thrown.getCause() instanceof InterruptedException;
