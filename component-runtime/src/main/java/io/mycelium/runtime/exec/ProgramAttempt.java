@@ -9,7 +9,6 @@ import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.AttemptUpdate;
 import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
-import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.HiddenInput;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
@@ -47,10 +46,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   /** A process that a signal has ended has this status plus the signal's number. */
   static final int SIGNALS = 128;
-
-  private static final int BROKEN_PIPE = SIGNALS + 13;
-  private static final int MAX_SIGNAL = 64;
-  private static final int MAX_QUOTED_LENGTH = 300;
 
   private final ProgramSlot.Parts slot;
   private final AttemptSpec attempt;
@@ -338,8 +333,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
           .orElseThrow()
           .lost("it has failed, and the Java runtime in its sandbox was deleted");
     }
-    return new AttemptException("program-failed", failure(status, output.lastLines(), measured))
-        .outcome();
+    String reason = ExitFailure.reason(slot, status, output.lastLines(), measured, hasSecrets);
+    return new AttemptException("program-failed", reason).outcome();
   }
 
   /**
@@ -392,26 +387,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private static Duration checkInterval(long ageNanos) {
     return Duration.ofNanos(
         Math.clamp(ageNanos / 8, MIN_CHECK_INTERVAL.toNanos(), MAX_CHECK_INTERVAL.toNanos()));
-  }
-
-  private String failure(int status, List<String> lastLines, AttemptLimits measured) {
-    String lastLine = lastLines.isEmpty() ? "" : lastLines.getLast();
-    StringBuilder text = new StringBuilder("the program exited with status " + status);
-    if (status > SIGNALS && status <= SIGNALS + MAX_SIGNAL) {
-      text.append(" (signal %d)".formatted(status - SIGNALS));
-    }
-    if (status == BROKEN_PIPE) {
-      text.append(
-          ", perhaps because a command such as head has closed a pipe early (use one that reads to the end, such as sed -n 1,10p)");
-    }
-    text.append(measured.hint(status, lastLine));
-    text.append(WorkingFolder.hint(slot.spec(), lastLine));
-    slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLines)));
-    // The reason is stored in an event, and the line may show a secret in an unmasked form.
-    if (!lastLine.isEmpty() && !hasSecrets) {
-      text.append(": ").append(FailureText.cut(lastLine.strip(), MAX_QUOTED_LENGTH));
-    }
-    return text.toString();
   }
 
   /** The memory of its processes at the last check. */
