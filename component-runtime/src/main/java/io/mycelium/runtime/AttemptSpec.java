@@ -42,6 +42,7 @@ public record AttemptSpec(
    *
    * @param files its input files
    * @param isBatch whether the task's input is a batch of a job's items
+   * @param sharesSandbox whether other items of its job or step may run in its sandbox before it
    * @param erasable whether the task can be erased
    * @param standing whether a service or resident owns the task, so that nobody waits for a result
    * @param resident the name of that resident; empty for none
@@ -51,6 +52,7 @@ public record AttemptSpec(
   public record Options(
       List<FileLists.Entry> files,
       boolean isBatch,
+      boolean sharesSandbox,
       boolean erasable,
       boolean standing,
       String resident,
@@ -61,7 +63,7 @@ public record AttemptSpec(
     public static final Options NONE = plain(false);
 
     private static Options plain(boolean standing) {
-      return new Options(List.of(), false, false, standing, "", Claim.NONE, null, null);
+      return new Options(List.of(), false, false, false, standing, "", Claim.NONE, null, null);
     }
   }
 

@@ -15,6 +15,7 @@ public enum Feature {
       "a release that the root key has signed, or a rotation that ends its right to publish"),
   IMAGE_VOLUMES("0.5.0", "a program whose image has volumes"),
   ALLOWED_KILLS("0.5.0", "a task that allows killed processes"),
+  OWN_SANDBOXES("0.5.0", "a batch size of 1"),
   ;
 
   private final String since;

@@ -33,6 +33,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param batch whether its input is a batch of a job's items
    * @param adoption null if the attempt must end with its node's incarnation
    * @param settings the live settings of its job or run; null for the current ones
+   * @param sharesSandbox whether it may run in a sandbox that other items of its lane have used
    */
   record Start(
       Lease lease,
@@ -50,7 +51,8 @@ public sealed interface RunnerCommand extends WireMessage {
       Lane lane,
       boolean batch,
       @Added @Nullable AdoptionTerms adoption,
-      @Nullable Map<String, String> settings)
+      @Nullable Map<String, String> settings,
+      boolean sharesSandbox)
       implements RunnerCommand {
     /** Copies the lists. */
     public Start {
@@ -67,7 +69,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       this(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false, Lane.NONE,
-          false, null, null);
+          false, null, null, false);
     }
 
     /** The run of a resident that a worker without a link starts by itself. */
@@ -79,7 +81,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       return new Start(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true, Lane.NONE,
-          false, null, null);
+          false, null, null, false);
     }
   }
 

@@ -67,7 +67,8 @@ final class RunnerClient {
             running.order().lane(),
             work.options().batch() != null,
             ports.adoptionRules().terms(running),
-            baseline == null ? null : baseline.settings()));
+            baseline == null ? null : baseline.settings(),
+            !running.order().lane().job().isEmpty() && work.options().ownSandbox() == null));
   }
 
   /** Repeats the order that resumes an adopted attempt, which a recovery may have left unsent. */

@@ -137,7 +137,8 @@ class TaskMessagesTest {
                 new Lane("ada", "job.books"),
                 true,
                 new AdoptionTerms(Duration.ofMinutes(1), "a1"),
-                null),
+                null,
+                true),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

@@ -238,6 +238,7 @@ public final class Tasks {
                     null,
                     items.apply("lost-after").map(Duration::parse).findFirst().orElse(null),
                     null,
+                    null,
                     null)));
   }
 

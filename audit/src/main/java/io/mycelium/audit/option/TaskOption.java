@@ -5,6 +5,7 @@ import io.mycelium.actors.task.body.Work;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One option of a task. It is completed while {@link TaskOptionTable} loads, and then constant. */
@@ -19,6 +20,7 @@ public final class TaskOption<T> {
   private String limit;
   private boolean fact;
   private @Nullable Feature feature;
+  private Predicate<T> needsFeature = _ -> true;
 
   /** The field that stores an option. */
   @FunctionalInterface
@@ -60,6 +62,12 @@ public final class TaskOption<T> {
     return this;
   }
 
+  /** The same for only some of its values. */
+  TaskOption<T> withFeature(Feature feature, Predicate<T> values) {
+    this.needsFeature = values;
+    return withFeature(feature);
+  }
+
   /** Shows the option among the facts of a task, under its name. */
   TaskOption<T> withFact() {
     this.fact = true;
@@ -76,10 +84,11 @@ public final class TaskOption<T> {
   }
 
   /**
-   * The feature that every node needs to read the option; empty if the previous version reads it.
+   * The feature that every node needs to read this work's value of the option; empty if the
+   * previous version reads it.
    */
-  public Optional<Feature> feature() {
-    return Optional.ofNullable(feature);
+  public Optional<Feature> feature(Work work) {
+    return value(work).filter(needsFeature).map(_ -> feature);
   }
 
   /** The option's flag; empty if it has none. */

@@ -131,9 +131,12 @@ public final class TaskOptionTable {
           .withFact();
 
   static final TaskOption<Integer> BATCH =
-      option("batch", new WholeNumber(1, Scheduling.MAX_BATCH), work -> work.options().batch())
+      option("batch", new WholeNumber(1, Scheduling.MAX_BATCH), work -> work.options().batchSize())
+          .withFeature(Feature.OWN_SANDBOXES, size -> size == 1)
           .withFlag("--batch", "N")
-          .withHelp("For a job of short programs: runs N items in one task and one sandbox.", "100")
+          .withHelp(
+              "For a job of short programs: runs N items in one task. With 1, each item gets a sandbox of its own.",
+              "100")
           .withFact();
 
   public static final TaskOption<String> AFTER_JOB =
@@ -200,7 +203,8 @@ public final class TaskOptionTable {
         REUSE.read(options).filter(on -> on).orElse(null),
         LOST_AFTER.read(options).orElse(null),
         null,
-        ALLOW_KILLED.read(options).filter(on -> on).orElse(null));
+        ALLOW_KILLED.read(options).filter(on -> on).orElse(null),
+        BATCH.read(options).filter(items -> items == 1).map(_ -> true).orElse(null));
   }
 
   /** The work with these options; refuses wrong values, and ignores unknown names. */

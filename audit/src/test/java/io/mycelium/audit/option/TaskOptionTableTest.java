@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.task.body.Work;
 import java.util.List;
 import java.util.Map;
@@ -78,5 +79,17 @@ class TaskOptionTableTest {
           """)
   void wrongValue_isRefusedWithWhatIsAllowed(String name, String text, String message) {
     assertThatThrownBy(() -> work(Map.of(name, text))).hasMessage(message);
+  }
+
+  @Test
+  void batchOfOne_isStoredAsNoBatch_andAloneNeedsAFeature() {
+    Work one = work(Map.of("batch", "1"));
+    Work many = work(Map.of("batch", "2"));
+
+    assertThat(one.options().batch()).isNull();
+    assertThat(one.options().unbatched().ownSandbox()).isTrue();
+    assertThat(TaskOptionTable.texts(one)).isEqualTo(Map.of("batch", "1"));
+    assertThat(TaskOptionTable.BATCH.feature(one)).contains(Feature.OWN_SANDBOXES);
+    assertThat(TaskOptionTable.BATCH.feature(many)).isEmpty();
   }
 }

@@ -45,7 +45,7 @@ final class BatchHint {
                 medianMs <= MAX_MEDIAN_MS && Collections.min(durationsMs) <= MAX_SHORTEST_MS)
         .map(
             medianMs ->
-                "An item's program took only about %d ms. For a faster job, in which items share a sandbox, add --batch %d."
+                "An item's program took only about %d ms. For a faster job, add --batch %d."
                     .formatted(Math.max(1, medianMs), batch));
   }
 

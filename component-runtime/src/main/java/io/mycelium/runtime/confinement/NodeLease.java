@@ -34,6 +34,11 @@ public record NodeLease(String node, long pid, long untilNanos, List<Continuing>
     return "%s:%d:task-%s:".formatted(node, pid, task);
   }
 
+  /** The beginning of the marks of the sandboxes that several tasks use in turn. */
+  public static String sharedMark(String node, long pid) {
+    return "%s:%d:shared:".formatted(node, pid);
+  }
+
   /** Whether the JVM has failed to renew it in time. */
   public boolean hasExpired(long nowNanos) {
     return nowNanos - untilNanos >= 0;

@@ -61,6 +61,11 @@ public record ProcessUsage(long memoryBytes, long threads) {
     return TICK_MS * tree(root).stream().mapToLong(ProcessUsage::ticks).sum();
   }
 
+  /** The processor time of one process, with that of the children that it has waited for. */
+  public static long ownMs(ProcessHandle process) {
+    return TICK_MS * ticks(Long.toString(process.pid()));
+  }
+
   private static long ticks(String pid) {
     String stat = read(PROC.resolve(pid, "stat"));
     return BLANK

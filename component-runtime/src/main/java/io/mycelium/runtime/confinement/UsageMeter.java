@@ -22,6 +22,7 @@ public final class UsageMeter {
   private static final long SMALL_CACHE_BYTES = 4L << 20;
 
   private final Confinement.Held group;
+  private final long earlierMs;
   private final LongSupplier nanos;
   private final long begunNanos;
   private long sampleAtNanos;
@@ -30,8 +31,13 @@ public final class UsageMeter {
   private long memoryBytes;
   private long cachedBytes;
 
-  /** The meter of a program that begins now. */
-  public UsageMeter(Confinement.Held group, LongSupplier nanos) {
+  /**
+   * The meter of a program that begins now.
+   *
+   * @param earlierMs the processor time in the sampled processes that is not the program's
+   */
+  public UsageMeter(Confinement.Held group, long earlierMs, LongSupplier nanos) {
+    this.earlierMs = earlierMs;
     this.group = group;
     this.nanos = nanos;
     this.begunNanos = nanos.getAsLong();
@@ -48,7 +54,7 @@ public final class UsageMeter {
     cachedBytes = Math.max(cachedBytes, counts.cachedBytes());
     long usedMs =
         counts.processorMs() == null
-            ? roots.stream().mapToLong(ProcessUsage::processorMs).sum()
+            ? Math.max(0, roots.stream().mapToLong(ProcessUsage::processorMs).sum() - earlierMs)
             : 0;
     // A sum that would be a new peak counts shared pages once.
     long exactAbove = roots.size() == 1 ? memoryBytes : 0;

@@ -6,6 +6,7 @@ import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.mask.SecretMask;
 import io.mycelium.runtime.supervisor.LineSplitter;
 import io.mycelium.runtime.supervisor.LogSpool;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -55,12 +56,31 @@ final class AttemptOutput {
    * @param threads platform threads, because a read of a pipe would block a carrier
    */
   void read(Process process, Executor threads) {
-    Consumer<InputStream> printed =
-        logsStdout ? from -> readLog(from, lastPrinted) : this::readResult;
     done =
         CompletableFuture.allOf(
-            read(process.getInputStream(), printed, threads),
+            read(process.getInputStream(), this::readPrinted, threads),
             read(process.getErrorStream(), from -> readLog(from, lastError), threads));
+  }
+
+  /** Reads the bytes that wait in the pipes, to which nobody writes now, and leaves those open. */
+  void readWaiting(Process process) throws IOException {
+    readPrinted(waiting(process.getInputStream()));
+    readLog(waiting(process.getErrorStream()), lastError);
+  }
+
+  private static InputStream waiting(InputStream pipe) throws IOException {
+    // The JDK replaces the pipe under this lock when the process exits.
+    synchronized (pipe) {
+      return new ByteArrayInputStream(pipe.readNBytes(pipe.available()));
+    }
+  }
+
+  private void readPrinted(InputStream from) {
+    if (logsStdout) {
+      readLog(from, lastPrinted);
+    } else {
+      readResult(from);
+    }
   }
 
   /** Opens the files into which a supervisor copies the pipes instead. */

@@ -8,7 +8,6 @@ import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.NodeLease;
-import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.confinement.ProcessUsage;
 import io.mycelium.runtime.supervisor.AttemptRecord;
@@ -85,7 +84,7 @@ final class AttemptProcess {
     }
   }
 
-  private AttemptProcess(
+  AttemptProcess(
       ProgramSlot.Parts slot,
       ProgramProcess process,
       Confinement.Held held,
@@ -115,9 +114,12 @@ final class AttemptProcess {
    * How a process is started.
    *
    * @param input the file that is its standard input
-   * @param supervision empty if it ends with this JVM
+   * @param isSupervised false if it ends with this JVM
    */
-  record Launch(Line line, Path input, Optional<Supervision> supervision) {}
+  record Launch(Line line, Path input, boolean isSupervised) {}
+
+  /** The outermost process of a program or a sandbox, paused. */
+  record Spawned(LimitedProcess limited, AttemptRecord.Marks marks) {}
 
   /** Starts it paused. The calling thread must live until {@link #end} has returned. */
   static AttemptProcess start(
@@ -130,59 +132,83 @@ final class AttemptProcess {
         attempt.input().length == 0
             ? Path.of("/dev/null")
             : Files.write(attempt.folders().root().resolve("stdin"), attempt.input());
-    return start(
-        slot, attempt, folders, new Launch(line(slot, attempt, folders), input, supervision));
+    Line line = line(slot, attempt, folders);
+    line.logWarnings(attempt);
+    Spawned spawned =
+        spawn(slot, attempt, folders, new Launch(line, input, supervision.isPresent()));
+    LimitedProcess limited = spawned.limited();
+    return new AttemptProcess(
+        slot,
+        supervision.isPresent()
+            ? new SupervisedProcess(supervision.get(), spawned.marks(), limited.process())
+            : new ProgramProcess.Child(slot, limited),
+        limited.held(),
+        linger(slot, attempt),
+        spawned.marks());
   }
 
-  /** The same with another command and input. */
-  static AttemptProcess start(
+  /** Starts a program, or with a line without words a {@link SharedSandbox}. */
+  static Spawned spawn(
       ProgramSlot.Parts slot, AttemptSpec attempt, ProgramFolders folders, Launch launch)
       throws AttemptException, IOException {
-    Line line = launch.line();
-    Supervision supervision = launch.supervision().orElse(null);
-    line.logWarnings(attempt);
+    boolean isShared = launch.line().words().isEmpty();
     String node = slot.node().owner();
-    long number = NUMBERS.incrementAndGet();
     // The mark ends with a non-digit, so that no mark is a prefix of another.
-    String mark = NodeLease.taskMark(node, PID, attempt.task()) + "attempt-" + number + ";";
+    String mark =
+        (isShared ? NodeLease.sharedMark(node, PID) : NodeLease.taskMark(node, PID, attempt.task()))
+            + "attempt-%d;".formatted(NUMBERS.incrementAndGet());
     slot.claim().noteHolder(mark);
-    ProcessBuilder builder = new ProcessBuilder().directory(folders.component().toFile());
-    Sandbox.Command command = command(slot, attempt, folders, line, builder.environment());
+    // The folders of a shared sandbox move from attempt to attempt, so its supervisor works in one.
+    ProcessBuilder builder =
+        new ProcessBuilder()
+            .directory((isShared ? folders.inputs() : folders.component()).toFile());
+    Sandbox.Command command = command(slot, attempt, folders, launch.line(), builder.environment());
     builder.environment().put(ProcessTree.VARIABLE, mark);
-    if (supervision != null) {
-      builder.environment().put(Supervisor.FOLDER, attempt.folders().root().toString());
+    if (launch.isSupervised()) {
+      builder
+          .environment()
+          .put(Supervisor.FOLDER, isShared ? ".." : attempt.folders().root().toString());
     }
-    ProcessLimits limits = slot.node().processes();
-    // The margin lets a measurement see the excess, and report it.
-    int pids =
-        limits.pids() + limits.pids() / 8 + (supervision == null ? 0 : Supervisor.MAX_PROCESSES);
-    String group = node + "-attempt-" + PID + "-" + number;
-    long ceilingBytes = LimitedProcess.ceilingBytes(slot.memoryBytes());
-    Confinement confinement = slot.node().confinement();
-    // A sandbox ends its own processes, and a move into a control group takes milliseconds.
-    Confinement used =
-        slot.sandbox() == null || confinement.hasLimits() ? confinement : Confinement.none("");
+    String group = newGroup(slot);
     AtomicReference<String> stdout = new AtomicReference<>("");
     LimitedProcess limited =
         LimitedProcess.paused(
             builder.command(command.words()),
-            new LimitedProcess.Inherited(limits.files(), launch.input(), false, command.opened()),
+            new LimitedProcess.Inherited(
+                slot.node().processes().files(), launch.input(), false, command.opened()),
             pid -> {
               // The program has not begun, so it has not redirected its standard output.
               stdout.set(Leftover.target(pid, "1"));
-              return used.hold(group, pid, new Confinement.Limits(ceilingBytes, pids));
+              // Of a shared sandbox only process 1 is held, in the group of each item.
+              return isShared
+                  ? Confinement.none("").find(group)
+                  : hold(slot, group, pid, launch.isSupervised() ? Supervisor.MAX_PROCESSES : 0);
             },
-            supervision == null ? UnaryOperator.identity() : Supervisor::around);
-    AttemptRecord.Marks marks =
-        new AttemptRecord.Marks(mark, group, Objects.requireNonNull(stdout.get()));
-    return new AttemptProcess(
-        slot,
-        supervision == null
-            ? new ProgramProcess.Child(slot, limited)
-            : new SupervisedProcess(supervision, marks, limited.process()),
-        limited.held(),
-        linger(slot, attempt),
-        marks);
+            launch.isSupervised() ? Supervisor::around : UnaryOperator.identity());
+    return new Spawned(
+        limited, new AttemptRecord.Marks(mark, group, Objects.requireNonNull(stdout.get()), 0));
+  }
+
+  /** A new name for the control group of an attempt. */
+  static String newGroup(ProgramSlot.Parts slot) {
+    return slot.node().owner() + "-attempt-" + PID + "-" + NUMBERS.incrementAndGet();
+  }
+
+  /**
+   * Puts a process under an attempt's limits, with room for this many that are not the program's.
+   */
+  static Confinement.Held hold(ProgramSlot.Parts slot, String group, long pid, int otherPids) {
+    int pids = slot.node().processes().pids();
+    Confinement confinement = slot.node().confinement();
+    // A sandbox ends its own processes, and a move into a control group takes milliseconds.
+    Confinement used =
+        slot.sandbox() == null || confinement.hasLimits() ? confinement : Confinement.none("");
+    // The margin lets a measurement see the excess, and report it.
+    return used.hold(
+        group,
+        pid,
+        new Confinement.Limits(
+            LimitedProcess.ceilingBytes(slot.memoryBytes()), pids + pids / 8 + otherPids));
   }
 
   /** The program's command line for an attempt. */
@@ -335,25 +361,13 @@ final class AttemptProcess {
     }
   }
 
-  /** One command in this sandbox. Its end leaves the sandbox running unless it has to be killed. */
-  AttemptProcess running(SandboxedCommand command) {
-    return new AttemptProcess(
-        slot,
-        new ProgramProcess.Child(slot, new LimitedProcess(command, held)),
-        held,
-        linger,
-        marks);
-  }
-
   ProgramProcess process() {
     return process;
   }
 
-  /** The process of a program without a supervisor. */
-  Optional<Process> child() {
-    return process instanceof ProgramProcess.Child child
-        ? Optional.of(child.limited().process())
-        : Optional.empty();
+  /** The processor time of earlier items, which the sandbox's process 1 counts as its own. */
+  long earlierMs() {
+    return marks.earlierMs();
   }
 
   Confinement.Held held() {
@@ -382,7 +396,8 @@ final class AttemptProcess {
 
   /** Kills the remaining processes, and returns the ids of the processes that outlast the limit. */
   List<Long> end() {
-    try (Confinement.Held _ = child().orElse(null) instanceof SandboxedCommand ? null : held) {
+    // A shared sandbox closes the group itself, once its process 1 has left it.
+    try (Confinement.Held _ = process instanceof SharedProcess ? null : held) {
       if (process.end()) {
         return List.of();
       }

@@ -154,6 +154,14 @@ final class ProgramAttempt implements RunningTask, Runnable {
     } else if (overQuota != null) {
       throw new AttemptException(AttemptLimits.DISK, overQuota);
     }
+    try (KeptSandboxes.Use sandbox = slot.kept().new Use(slot, attempt, supervision)) {
+      sandbox.borrow();
+      return executeIn(sandbox);
+    }
+  }
+
+  private TaskOutcome executeIn(KeptSandboxes.Use sandbox)
+      throws AttemptException, IOException, InterruptedException {
     ProgramFolders folders =
         ProgramFolders.create(
             WorkingFolder.of(slot, attempt.folders()),
@@ -162,26 +170,13 @@ final class ProgramAttempt implements RunningTask, Runnable {
     if (!resumes) {
       stateStaysEmpty = StateWatch.staysEmpty(folders.state());
     }
-    try (AttemptSettings _ =
-        new AttemptSettings(slot.request().facilities(), attempt, folders.secrets())) {
-      // Secrets come from the journal, whose outage must not fail a check.
-      if (!resumes && !attempt.isCheck()) {
-        writeSecrets(folders.secrets());
+    try {
+      TaskOutcome outcome = runProgram(sandbox, folders);
+      // Through a socket in the state folder, another attempt could have got the sandbox's pipes.
+      if (stateStaysEmpty.getAsBoolean()) {
+        sandbox.giveBack(folders);
       }
-      if (hasSecrets) {
-        mask = new MaskFile(attempt.folders().root()).read();
-      }
-      if (resumes) {
-        return supervise(AttemptProcess.adopt(slot, attempt, supervision.orElseThrow()), folders);
-      }
-      new WorkingFolder(slot, folders).prepare();
-      return attempt.batch() != null
-              && !slot.spec().scratch()
-              && slot.root().isEmpty()
-              && slot.sandbox() != null
-              && attempt.port() == 0
-          ? superviseBatch(attempt.batch(), folders)
-          : start(folders);
+      return outcome;
     } catch (AttemptException e) {
       supervised().ifPresent(SupervisedFolder::dropExitStatus);
       // The output of a stopped program is incomplete, and may be the reason why the disk is full.
@@ -199,21 +194,44 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
   }
 
-  private TaskOutcome start(ProgramFolders folders)
+  private TaskOutcome runProgram(KeptSandboxes.Use sandbox, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    return killAtNanos == null
-        ? supervise(AttemptProcess.start(slot, attempt, folders, supervision), folders)
-        : new TaskOutcome.Cancelled();
+    try (AttemptSettings _ =
+        new AttemptSettings(slot.request().facilities(), attempt, folders.secrets())) {
+      // Secrets come from the journal, whose outage must not fail a check.
+      if (!resumes && !attempt.isCheck()) {
+        writeSecrets(folders.secrets());
+      }
+      if (hasSecrets) {
+        mask = new MaskFile(attempt.folders().root()).read();
+      }
+      if (resumes) {
+        return supervise(AttemptProcess.adopt(slot, attempt, supervision.orElseThrow()), folders);
+      }
+      new WorkingFolder(slot, folders).prepare();
+      if (killAtNanos != null) {
+        return new TaskOutcome.Cancelled();
+      }
+      AttemptSpec.Items batch = attempt.batch();
+      if (batch != null && !slot.spec().scratch() && SharedSandbox.suits(slot, attempt)) {
+        Optional<SharedSandbox> shared = slot.kept().start(slot, attempt, folders, false);
+        if (shared.isPresent()) {
+          return superviseBatch(batch, shared.get(), folders);
+        }
+      }
+      return supervise(sandbox.start(folders), folders);
+    }
   }
 
   /** Runs items for as long as their sandbox can be used again; returns the outcome of the last. */
-  private TaskOutcome superviseBatch(AttemptSpec.Items batch, ProgramFolders folders)
+  private TaskOutcome superviseBatch(
+      AttemptSpec.Items batch, SharedSandbox sandbox, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    try (SharedSandbox sandbox = new SharedSandbox(slot, attempt, folders)) {
+    try {
       for (AttemptSpec item = attempt; ; ) {
-        TaskOutcome ended = supervise(sandbox.start(item), folders);
+        TaskOutcome ended = supervise(sandbox.run(slot, item, folders, Optional.empty()), folders);
         Optional<AttemptSpec.Item> next =
-            killAtNanos == null && slot.state().overQuota() == null && sandbox.reset()
+            killAtNanos == null && slot.state().overQuota() == null && sandbox.reset(folders)
                 ? batch.next(ended)
                 : Optional.empty();
         if (next.isEmpty()) {
@@ -221,6 +239,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
         }
         item = attempt.forItem(next.get(), batch);
       }
+    } finally {
+      left = sandbox.end();
     }
   }
 
@@ -273,7 +293,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
                 .toList(),
             () -> outOfRoom = true);
     AttemptOutput output = new AttemptOutput(attempt, mask, slot.node().programs().maxDiskBytes());
-    UsageMeter meter = new UsageMeter(child.held(), nanos);
+    UsageMeter meter = new UsageMeter(child.held(), child.earlierMs(), nanos);
     boolean drained;
     boolean onlyHelpers;
     boolean mayBeIncomplete;

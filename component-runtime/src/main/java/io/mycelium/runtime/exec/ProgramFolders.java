@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The folders of an attempt, by their absolute paths on the node or in the sandbox.
@@ -47,6 +49,13 @@ record ProgramFolders(
   /** Takes the attempt's changes to its image; exists only if it has one. */
   Path overlay() {
     return temporary.resolveSibling("overlay");
+  }
+
+  /** Those that a sandbox mounts from the attempt's own folder, given the component's files. */
+  List<Path> mounted(Path files) {
+    return Stream.of(component, inputs, outputs, secrets, temporary, sharedMemory())
+        .filter(folder -> !folder.equals(files))
+        .toList();
   }
 
   static Path createPrivate(Path folder) throws IOException {

@@ -13,6 +13,9 @@ interface ProgramProcess {
   /** Lets the program run, or run on. */
   void begin(AttemptOutput output) throws IOException;
 
+  /** Takes the output of a program that runs already. */
+  void follow(AttemptOutput output);
+
   /** Waits at most this long for its exit; false if it still runs. */
   boolean awaitExit(Duration time) throws AttemptException, InterruptedException;
 
@@ -36,8 +39,13 @@ interface ProgramProcess {
     @Override
     public void begin(AttemptOutput output) throws IOException {
       // The pipes need their readers first, or the exit would close them.
-      output.read(limited.process(), slot.threads());
+      follow(output);
       limited.begin();
+    }
+
+    @Override
+    public void follow(AttemptOutput output) {
+      output.read(limited.process(), slot.threads());
     }
 
     @Override

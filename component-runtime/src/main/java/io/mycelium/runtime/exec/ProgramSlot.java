@@ -16,6 +16,7 @@ import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +54,7 @@ final class ProgramSlot implements LoadedSlot {
       SandboxNames names,
       QuotaWatch state,
       ProgramQueue queue,
+      KeptSandboxes kept,
       Executor threads,
       List<ImageTree> images,
       DeviceLocks.Claim claim) {
@@ -89,6 +91,7 @@ final class ProgramSlot implements LoadedSlot {
           names,
           ImageVolumes.folder(this, attempt).map(state::and).orElse(state),
           queue,
+          kept,
           threads,
           its,
           node.sandbox().locks().claim(attempt.isCheck() ? List.of() : exclusiveOffers()));
@@ -118,6 +121,7 @@ final class ProgramSlot implements LoadedSlot {
           names,
           state,
           queue,
+          kept,
           threads,
           images,
           claim);
@@ -150,6 +154,10 @@ final class ProgramSlot implements LoadedSlot {
 
   LoadRequest request() {
     return parts.request();
+  }
+
+  KeptSandboxes kept() {
+    return parts.kept();
   }
 
   boolean meets(Dependency wanted) {
@@ -274,9 +282,10 @@ final class ProgramSlot implements LoadedSlot {
   }
 
   private UnloadOutcome proof(List<ProgramAttempt> ended, long begunNanos) {
+    List<Long> left = new ArrayList<>(parts.kept().endAll());
+    ended.forEach(attempt -> left.addAll(attempt.left()));
     parts.request().facilities().close();
     new SlotDirectory(parts.request().storage().scratch(), 0).delete();
-    List<Long> left = ended.stream().flatMap(attempt -> attempt.left().stream()).toList();
     long millis = TimeUnit.NANOSECONDS.toMillis(parts.node().nanos().getAsLong() - begunNanos);
     return left.isEmpty()
         ? new UnloadOutcome.Unloaded(millis, 0, 0)

@@ -128,6 +128,7 @@ public final class ProgramTier implements Tier {
                 new SandboxNames(Path.of("/"), storage.scratch()),
                 state,
                 queue,
+                new KeptSandboxes(threads),
                 threads,
                 List.of(),
                 settings.sandbox().locks().claim(List.of())),

@@ -160,6 +160,12 @@ public final class Sandbox {
       // Writes to an in-memory file system would count towards no limit.
       words.addAll(
           mount("--bind", ProgramFolders.createPrivate(node.sharedMemory()), Path.of("/dev/shm")));
+      if (command.isEmpty()) {
+        // Any user may change the settings of an IPC namespace that bubblewrap has made for it.
+        words.addAll(IS_ROOT ? List.of() : List.of("--ro-bind", "/proc/sys", "/proc/sys"));
+        words.addAll(
+            List.of("--mqueue", SharedSandbox.QUEUES, "--remount-ro", SharedSandbox.QUEUES));
+      }
       words.addAll(
           List.of("--remount-ro", "/dev", "--remount-ro", root == null ? "/" : "/mycelium"));
       List<String> env = new ArrayList<>();
@@ -169,7 +175,7 @@ public final class Sandbox {
       if (root == null || root.hasShell()) {
         words.addAll(
             command.isEmpty()
-                ? List.of("/bin/sh", "-s")
+                ? List.of(SharedSandbox.SHELL.toString(), "-s")
                 : List.of("/bin/sh", "-c", init(options.linger()), "sh"));
       }
       words.addAll(command);

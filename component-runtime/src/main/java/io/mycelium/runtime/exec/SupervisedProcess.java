@@ -26,7 +26,7 @@ final class SupervisedProcess implements ProgramProcess {
   /** A pipe with this much will soon block its writer. */
   private static final int FULL_PIPE_BYTES = 32 << 10;
 
-  private static final Duration YOUNG_POLL = Duration.ofMillis(10);
+  static final Duration YOUNG_POLL = Duration.ofMillis(10);
   private static final Duration BUSY_POLL = Duration.ofMillis(20);
 
   private final Supervision supervision;
@@ -48,13 +48,18 @@ final class SupervisedProcess implements ProgramProcess {
 
   @Override
   public void begin(AttemptOutput to) throws IOException {
-    output = to;
+    follow(to);
     if (child == null) {
       spools = to.spools(supervision.node().loggedLines());
       supervision.resume();
     } else {
       sendLine(child);
     }
+  }
+
+  @Override
+  public void follow(AttemptOutput to) {
+    output = to;
   }
 
   private static void sendLine(Process shell) {
@@ -104,7 +109,7 @@ final class SupervisedProcess implements ProgramProcess {
   }
 
   private void handOverIfDue(Process shell) throws IOException {
-    if (!youth.isOver() && !isFull(shell.getInputStream()) && !isFull(shell.getErrorStream())) {
+    if (!youth.isOver() && !hasFullPipe(shell)) {
       return;
     }
     Optional<Supervisor> started = Supervisor.of(ProcessId.of(shell.pid()));
@@ -114,6 +119,10 @@ final class SupervisedProcess implements ProgramProcess {
       spools = to.spools(supervision.node().loggedLines());
       sendLine(shell);
     }
+  }
+
+  static boolean hasFullPipe(Process process) throws IOException {
+    return isFull(process.getInputStream()) || isFull(process.getErrorStream());
   }
 
   private static boolean isFull(InputStream pipe) throws IOException {

@@ -101,6 +101,7 @@ final class Supervision {
     Duration continuation = Objects.requireNonNull(attempt.options().adoption()).continuation();
     Adoptable.Pause pause = mayHoldLocks() ? node.lockingPause() : node.pause();
     return Map.ofEntries(
+        Map.entry("folder", attempt.folders().root()),
         Map.entry("LEASES", node.leases().toAbsolutePath()),
         Map.entry("BEGUN", Uptime.now()),
         Map.entry("CONTINUATION", Uptime.ticks(continuation)),

@@ -52,14 +52,14 @@ record WorkingFolder(ProgramSlot.Parts slot, ProgramFolders folders) {
     return spec.sources() == null ? slot.files() : attempt.root().resolve("sources");
   }
 
-  /** Fills it, unless it is the release's own folder. */
+  /** Fills it, unless it is the release's own folder, or a kept sandbox has brought its sources. */
   void prepare() throws AttemptException, IOException {
     Path top = folders.component();
-    if (top.equals(slot.files())) {
+    if (top.equals(slot.files()) || (!slot.spec().scratch() && Files.exists(top))) {
       return;
     }
     ProgramTree tree = slot.trees().of(slot.spec());
-    Files.createDirectory(top);
+    Files.createDirectories(top);
     for (Map.Entry<String, Path> source : tree.files().entrySet()) {
       Path file = top.resolve(source.getKey());
       Files.createDirectories(file.resolveSibling(""));

@@ -37,8 +37,9 @@ public record AttemptRecord(
    * @param mark in their environment
    * @param group the name of their control group, if they have one
    * @param stdout the pipe of their standard output, as {@code /proc} names it
+   * @param earlierMs the processor time of the items that their sandbox has run before
    */
-  public record Marks(String mark, String group, String stdout) {}
+  public record Marks(String mark, String group, String stdout, long earlierMs) {}
 
   /**
    * The resources that the program uses on its node.
@@ -78,6 +79,7 @@ public record AttemptRecord(
     json.put("mark", marks.mark());
     json.put("group", marks.group());
     json.put("stdout", marks.stdout());
+    json.put("earlierMs", marks.earlierMs());
     json.put("memoryBytes", resources.memoryBytes());
     json.put("milliCpus", resources.milliCpus());
     json.put("port", resources.port());
@@ -118,7 +120,11 @@ public record AttemptRecord(
             ProcessId.parse(text.apply("watcher")),
             ProcessId.parse(text.apply("sandbox")),
             ProcessId.parse(text.apply("init"))),
-        new Marks(text.apply("mark"), text.apply("group"), text.apply("stdout")),
+        new Marks(
+            text.apply("mark"),
+            text.apply("group"),
+            text.apply("stdout"),
+            json.containsKey("earlierMs") ? Long.parseLong(text.apply("earlierMs")) : 0),
         new Resources(
             Long.parseLong(text.apply("memoryBytes")),
             Integer.parseInt(text.apply("milliCpus")),

@@ -39,7 +39,7 @@ final class UsageMeterTest {
 
   private UsageMeter meterAfter5Ms() {
     AtomicLong nanos = new AtomicLong();
-    UsageMeter meter = new UsageMeter(new Group(new ControlGroup(folder)), nanos::get);
+    UsageMeter meter = new UsageMeter(new Group(new ControlGroup(folder)), 0, nanos::get);
     nanos.set(5_000_000);
     return meter;
   }

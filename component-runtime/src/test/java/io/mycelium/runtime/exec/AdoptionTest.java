@@ -92,6 +92,28 @@ final class AdoptionTest extends SupervisedPrograms {
     assertThat(found.path().resolve("outputs/x")).hasContent("before\nread");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void item_thatTurnsOutLongInAKeptSandbox_isPausedAndAdopted(boolean scratch) throws IOException {
+    node.job = "job.short";
+    node.spec = scratch ? SCRATCH : node.spec;
+    SupervisedFolder found =
+        orphan(
+            "echo before; %s cat $MYCELIUM_INPUTS/* >$MYCELIUM_OUTPUTS/x".formatted(UNTIL_STOP),
+            Duration.ZERO,
+            LONG);
+    assertThat(SupervisedFolder.pauseAll(List.of(found))).isEmpty();
+    assertThat(found.report().phase()).isEqualTo(Phase.PAUSED);
+    assertThat(found.record().marks().mark()).contains(":shared:");
+    stop();
+
+    ProgramFixture.Attempt adopted = adopt(found);
+
+    assertThat(adopted.text()).isEqualTo("before\n");
+    assertThat(adopted.log()).containsExactly("up");
+    assertThat(found.path().resolve("outputs/x")).hasContent("read");
+  }
+
   @Test
   void programThatContinues_leavesItsResult_andNoSecret() throws IOException {
     SupervisedFolder found = orphan(UNTIL_STOP + "seq 20000 >&2; echo done", LONG, LONG);

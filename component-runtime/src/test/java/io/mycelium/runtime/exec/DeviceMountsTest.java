@@ -145,10 +145,11 @@ final class DeviceMountsTest {
   }
 
   @Test
-  void device_inTheTemporaryFolder_staysForEachItemOfABatch() throws IOException {
+  void itemOfABatch_withADevice_hasASandboxOfItsOwn() throws IOException {
     Path link = Files.createSymbolicLink(folder.resolve("serial"), machine.resolve("gpu0"));
     node = node(PATH, link);
     node.items.add("second");
-    assertThat(node.run("test -c %s && cat".formatted(link)).text()).isEqualTo("second");
+    assertThat(node.run("test -c %s && echo $$".formatted(link)).text()).isEqualTo("2\n");
+    assertThat(node.items).containsExactly("second");
   }
 }

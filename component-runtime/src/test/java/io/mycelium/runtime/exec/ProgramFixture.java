@@ -64,10 +64,21 @@ final class ProgramFixture implements AutoCloseable {
   static final long MEMORY_BYTES = 64L << 20;
   static final ComponentId DEMO = new ComponentId("demo");
 
+  /** The process id of the first item in a shared sandbox; a program alone has a lower one. */
+  static final int FIRST_SHARED_PID = 4;
+
   final Path root;
   final Map<String, String> secrets = new ConcurrentHashMap<>();
   final Map<String, String> env = new HashMap<>();
   String task = "t";
+  String submitter = "";
+
+  /** The job whose items may share sandboxes; empty for a single task. */
+  String job = "";
+
+  /** Whether even the first item of the job gets a shared sandbox. */
+  boolean provedShort;
+
   boolean standing;
   String resident = "";
   boolean isCheck;
@@ -291,6 +302,23 @@ final class ProgramFixture implements AutoCloseable {
     lease(Duration.ofHours(1));
   }
 
+  /** Runs further attempts as the supervised items of a job that has proved short. */
+  void shareSandboxes() throws IOException {
+    if (pause == null) {
+      supervise(Duration.ZERO, Duration.ofHours(1));
+    }
+    job = "job.short";
+    provedShort = true;
+  }
+
+  /** Runs items with this input until one prints a {@code $$} that shows it to follow another. */
+  void keepASandbox(LoadedSlot slot, String input) {
+    await()
+        .atMost(SOON)
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> Integer.parseInt(start(slot, input).text().strip()) > FIRST_SHARED_PID);
+  }
+
   /** This JVM has just had contact, and its lease lasts this long. */
   void lease(Duration left) throws IOException {
     new LeaseFiles(root.resolve("fleet/leases"))
@@ -322,7 +350,7 @@ final class ProgramFixture implements AutoCloseable {
             case AttemptUpdate.Status _, AttemptUpdate.Checked _, AttemptUpdate.Declared _ -> {}
           }
         };
-    var claim = new AttemptSpec.Claim(milliCpus, 0, "", "");
+    var claim = new AttemptSpec.Claim(milliCpus, 0, submitter, job);
     var terms = new AttemptSpec.Adoption(logged != null, continuation, null);
     AttemptSpec attempt =
         new AttemptSpec(
@@ -331,7 +359,7 @@ final class ProgramFixture implements AutoCloseable {
             "run",
             input.getBytes(StandardCharsets.UTF_8),
             new AttemptSpec.Options(
-                List.of(), false, false, standing, resident, claim, null, terms),
+                List.of(), false, !job.isEmpty(), false, standing, resident, claim, null, terms),
             listener,
             folders,
             0,
@@ -341,6 +369,9 @@ final class ProgramFixture implements AutoCloseable {
                 ? null
                 : new Adoptable(root.resolve("fleet/leases"), pause, pause, 0, log::size),
             items.isEmpty() ? null : _ -> nextItem());
+    if (provedShort) {
+      ((ProgramSlot) slot).kept().endedShort(new KeptSandboxes.Key(submitter, job, "run"), null);
+    }
     return new Attempt(slot.run(attempt), folders, log, progress, usedState);
   }
 

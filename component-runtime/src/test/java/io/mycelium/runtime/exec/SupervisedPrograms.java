@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.runtime.supervisor.WatcherReport.Phase;
@@ -62,7 +63,14 @@ abstract class SupervisedPrograms {
         first.secrets.put("key", "s3cret");
         first.alsoLog = line -> log.writeBytes((line + "\n").getBytes(UTF_8));
         first.supervise(Duration.parse(arguments[2]), Duration.parse(arguments[3]));
-        var _ = first.run(arguments[1]);
+        if (arguments[6].isEmpty()) {
+          var _ = first.run(arguments[1]);
+        } else {
+          first.job = arguments[6];
+          LoadedSlot slot = first.script("if read -r _; then echo $$; exit; fi\n" + arguments[1]);
+          first.keepASandbox(slot, "short\n");
+          var _ = first.start(slot, "");
+        }
         var _ = System.in.read();
       }
     }
@@ -95,7 +103,8 @@ abstract class SupervisedPrograms {
             continuation.toString(),
             pause.toString(),
             Boolean.toString(node.spec.equals(SCRATCH)),
-            Boolean.toString(node.sandbox.equals(GPU)))
+            Boolean.toString(node.sandbox.equals(GPU)),
+            node.job)
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }

@@ -11,7 +11,9 @@ import java.util.zip.CRC32C;
 
 /** How a file is cut into chunks for the data plane. */
 public final class FileChunks {
-  static final int USUAL_BYTES = 1 << 20;
+  /** The usual size of a chunk, and the most that a {@linkplain #isSmall small} file has. */
+  public static final int USUAL_BYTES = 1 << 20;
+
   private static final long HUGE_ABOVE_BYTES = 10L << 30;
   private static final int PAGE_BYTES = BundleLimits.MAX_CHUNKS * Digest.BYTES;
   private static final Digest NO_DIGEST = Digest.ofRaw(new byte[Digest.BYTES]);

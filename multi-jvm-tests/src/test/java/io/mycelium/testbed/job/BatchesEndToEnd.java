@@ -69,6 +69,14 @@ final class BatchesEndToEnd {
     write("script/main.sh", "cd $MYCELIUM_OUTPUTS; . $MYCELIUM_INPUTS/*.sh");
     write("script/echo.sh", "printf %s \"$MYCELIUM_INPUT_LINE\"; cat >$MYCELIUM_OUTPUTS/stdin");
     done("publish WORK/script");
+    // Its state folder stays empty, so its items share sandboxes outside of batches too.
+    write(
+        "stateless/component.yaml",
+        Files.readString(work("script/component.yaml")).replace("script", "stateless"));
+    for (String script : List.of("/main.sh", "/echo.sh")) {
+      Files.copy(work("script" + script), work("stateless" + script));
+    }
+    done("publish WORK/stateless");
   }
 
   @Test
@@ -95,14 +103,16 @@ final class BatchesEndToEnd {
             "grep flags /proc/self/fdinfo/1 | grep -c 4001; :",
             look);
     write("shared.txt", "for all");
-    String each = items("same", scripts) + " --file WORK/shared.txt";
+    String each = stateless(items("same", scripts)) + " --file WORK/shared.txt";
 
-    refused(each + " --job alone");
+    refused(each + " --job alone --batch 1");
+    refused(each + " --job kept --parallel 1");
     refused(each + " --job same --batch 10");
 
     for (int number = 1; number <= scripts.size(); number++) {
       assertThat(seen("job.same." + number))
           .as(scripts.get(number - 1))
+          .isEqualTo(seen("job.kept." + number))
           .isEqualTo(seen("job.alone." + number));
     }
     assertThat(submitted("same")).isEqualTo(2);
@@ -118,7 +128,7 @@ final class BatchesEndToEnd {
         items("line", List.of("echo $$ >first", "echo $$ $MYCELIUM_TASK >second"))
             + " --job line --batch 5 --output-dir WORK/lined");
 
-    assertThat(work("lined/02.sh/second")).hasContent("3 job.line.2");
+    assertThat(work("lined/02.sh/second")).hasContent("5 job.line.2");
     assertThat(
             done("audit why file WORK/lined/02.sh/second")
                 .lines()
@@ -131,6 +141,28 @@ final class BatchesEndToEnd {
     assertThat(refused("task retry job.line.2")).contains("job retry");
     assertThat(refused("task retry job.line.1-2")).contains("job retry");
     assertThat(refused("run script main --after job.line.1-2")).contains("is a batch");
+  }
+
+  @Test
+  void shortItems_shareSandboxesByThemselves_exceptWithABatchSizeOfOne() throws IOException {
+    String each = stateless(items("pids", Collections.nCopies(30, "echo $$"))) + " --parallel 2";
+
+    done(each + " --job shared");
+    done(each + " --job own --batch 1");
+
+    // The first process of a new sandbox has the id 2.
+    assertThat(results("own", 30)).containsOnly("2");
+    assertThat(results("shared", 30)).contains("2", "5");
+    assertThat(submitted("shared")).isEqualTo(30);
+  }
+
+  private static String stateless(String command) {
+    return command.replace("run script", "run stateless");
+  }
+
+  private static Stream<String> results(String job, int items) {
+    return IntStream.rangeClosed(1, items)
+        .mapToObj(n -> new String(task("job." + job + "." + n).result(), UTF_8).strip());
   }
 
   @Test

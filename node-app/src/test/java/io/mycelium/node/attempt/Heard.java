@@ -36,6 +36,7 @@ final class Heard {
         new AttemptSpec.Options(
             ListedFiles.entries(files),
             batch.length > 0,
+            false,
             erasable,
             false,
             "",

@@ -59,7 +59,7 @@ final class KeptAttemptsTest {
                 Version.parse("1.0.0"),
                 true,
                 new Supervisor(gone, gone, gone, gone),
-                new AttemptRecord.Marks(root + ";", "", ""),
+                new AttemptRecord.Marks(root + ";", "", "", 0),
                 new AttemptRecord.Resources(1, 0, 0, root.resolve("files"), 1, List.of(), root, 0)))
         .create(Map.of());
     Files.writeString(folder.resolve("state"), "ended 0 500 " + Uptime.now() + "\n");

@@ -49,7 +49,7 @@ final class NodeExitTest {
             Version.parse("1.0.0"),
             true,
             new Supervisor(gone, gone, gone, gone),
-            new AttemptRecord.Marks(folder + ";", "", ""),
+            new AttemptRecord.Marks(folder + ";", "", "", 0),
             new AttemptRecord.Resources(1, 0, 0, folder, 1, List.of(), folder, 0));
     new SupervisedFolder(folder, record).create(Map.of());
     return Files.writeString(

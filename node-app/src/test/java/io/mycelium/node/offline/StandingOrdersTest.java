@@ -63,7 +63,8 @@ class StandingOrdersTest {
             Lane.NONE,
             false,
             null,
-            null),
+            null,
+            false),
         false);
   }
 

@@ -32,6 +32,7 @@ final class RunnerMessages {
         new AttemptSpec.Options(
             ListedFiles.entries(start.files()),
             start.batch(),
+            start.sharesSandbox(),
             start.erasable(),
             start.standing(),
             start.standing()

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostAfter how long the fleet waits for a paused attempt; null for the fleet's setting
  * @param baseline set by a job or a run, not by a user; null if each attempt takes what is current
  * @param allowKilled true if it succeeds although leftover processes were killed; else null
+ * @param ownSandbox true after a batch size of 1, with which no item shares a sandbox; else null
  */
 public record Scheduling(
     int retries,
@@ -46,7 +48,8 @@ public record Scheduling(
     @Added @Nullable Boolean reuse,
     @Added @Nullable Duration lostAfter,
     @Added @Nullable Baseline baseline,
-    @Added @Nullable Boolean allowKilled) {
+    @Added @Nullable Boolean allowKilled,
+    @Added @Nullable Boolean ownSandbox) {
   /** The highest priority; its negative is the lowest. */
   public static final int MAX_PRIORITY = 100;
 
@@ -87,7 +90,7 @@ public record Scheduling(
       List<TaskId> after,
       int milliCpus,
       List<String> where) {
-    this(retries, priority, at, after, milliCpus, where, null, null, null, null, null, null);
+    this(retries, priority, at, after, milliCpus, where, null, null, null, null, null, null, null);
   }
 
   private static TaskId predecessor(String job) {
@@ -99,6 +102,11 @@ public record Scheduling(
     return afterJob == null
         ? after
         : Stream.concat(after.stream(), Stream.of(predecessor(afterJob))).toList();
+  }
+
+  /** The value of the option batch; null if it is not set. */
+  public @Nullable Integer batchSize() {
+    return ownSandbox == null ? batch : Integer.valueOf(1);
   }
 
   /** The options of an item's own task. */
@@ -155,7 +163,8 @@ public record Scheduling(
         draft.reuse,
         lostAfter,
         draft.baseline,
-        allowKilled);
+        allowKilled,
+        ownSandbox);
   }
 
   /** The options that a copy may change. */
@@ -178,7 +187,7 @@ public record Scheduling(
     set.put("after", after.stream().map(TaskId::value).collect(Collectors.joining(",")));
     set.put("cpus", milliCpus == 0 ? "" : Cpus.text(milliCpus));
     set.put("where", String.join(",", where));
-    set.put("batch", batch == null ? "" : batch.toString());
+    set.put("batch", Objects.toString(batchSize(), ""));
     set.put("after-job", afterJob == null ? "" : afterJob);
     set.put("reuse", reuse == null ? "" : reuse.toString());
     set.put("lost-after", lostAfter == null ? "" : lostAfter.toString());

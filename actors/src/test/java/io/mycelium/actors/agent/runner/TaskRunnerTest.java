@@ -227,7 +227,8 @@ class TaskRunnerTest {
             Lane.NONE,
             false,
             null,
-            null));
+            null,
+            false));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
     slot.end(1, AttemptResult.failed("no account of Ada"));
@@ -311,7 +312,8 @@ class TaskRunnerTest {
               lane,
               false,
               null,
-              null));
+              null,
+              false));
     }
     holder.receiveSeveralMessages(3);
 
@@ -432,7 +434,8 @@ class TaskRunnerTest {
         Lane.NONE,
         false,
         new AdoptionTerms(null, token),
-        null);
+        null,
+        false);
   }
 
   private void startReserving(long attempt) {
@@ -454,7 +457,8 @@ class TaskRunnerTest {
             Lane.NONE,
             false,
             null,
-            null));
+            null,
+            false));
     assertThat(holder.expectMessageClass(RunnerReport.Progress.class).queued()).isTrue();
   }
 

@@ -32,14 +32,13 @@ public record TaskPrerequisites(EntityClient asking, InputFiles inputs, VersionG
   /** Refuses an option of the work while some node is older than it is. */
   private Optional<Outcome> refusalOfOptions(Work work) {
     return TaskOptionTable.all().stream()
-        .filter(option -> option.text(work).isPresent())
-        .flatMap(option -> refusalOf(option).stream())
+        .flatMap(option -> refusalOf(option, work).stream())
         .findFirst();
   }
 
-  private Optional<Outcome> refusalOf(TaskOption<?> option) {
+  private Optional<Outcome> refusalOf(TaskOption<?> option, Work work) {
     return option
-        .feature()
+        .feature(work)
         .flatMap(feature -> gate.refusal("a task with the option " + option.name(), feature));
   }
 
