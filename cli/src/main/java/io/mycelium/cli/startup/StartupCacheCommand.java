@@ -105,22 +105,12 @@ public final class StartupCacheCommand implements Callable<Integer> {
       Files.writeString(inputs.resolve(item + ".txt"), (item + "\n").repeat(1_000));
     }
     fleet.run("publish", program.toString());
-    for (String batch : List.of("1", "50")) {
-      fleet.run(
-          "run",
-          "copy",
-          "main",
-          "--each",
-          inputs + (batch.equals("1") ? "/*[0-2].txt" : "/*"),
-          "--batch",
-          batch,
-          "--option",
-          "node=" + TemporaryFleet.NODE,
-          "--timeout",
-          "600",
-          "--output-dir",
-          fleet.file("outputs-" + batch).toString());
-    }
+    String node = "--option=node=" + TemporaryFleet.NODE;
+    String outputs = "--output-dir=" + fleet.file("outputs");
+    String some = "--each=" + inputs + "/*[0-2].txt";
+    String all = "--each=" + inputs + "/*";
+    fleet.run("run", "copy", "main", some, node, "--timeout=600", outputs);
+    fleet.run("run", "copy", "main", all, node, "--timeout=600", outputs + "-50", "--batch=50");
   }
 
   /** Runs two releases, so that the first node both downloads from its peer and uploads to it. */
