@@ -58,6 +58,7 @@ public final class FilesBench implements Callable<Integer> {
   /** The median runs on one node, by files and batch, which later cases are compared with. */
   private final Map<List<Integer>, FilesRun> ofOneNode = new HashMap<>();
 
+  /** A {@code batch} of 0 leaves that option out. */
   private record Case(String name, FilesRun.Fleet fleet, int files, int batch) {
     static Case of(String name) {
       Matcher parts = CASE.matcher(name);
@@ -70,7 +71,7 @@ public final class FilesBench implements Callable<Integer> {
           name,
           FilesRun.Fleet.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
           Integer.parseInt(parts.group(2)),
-          Integer.parseInt(Objects.requireNonNullElse(parts.group(3), "1")));
+          Integer.parseInt(Objects.requireNonNullElse(parts.group(3), "0")));
     }
 
     double maxByParallel() {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * One run of {@link GzipWork} as a job on a new fleet, through the launcher. Times are seconds.
@@ -76,10 +77,12 @@ record FilesRun(
                   GzipWork.COMPONENT,
                   "main",
                   "--each=in/*",
-                  "--batch=" + batch,
                   "--output-dir=out",
                   "-o",
                   "json"));
+      if (batch > 0) {
+        job.command(Stream.concat(job.command().stream(), Stream.of("--batch=" + batch)).toList());
+      }
       job.environment().put("MYCELIUM_DATA", data.toString());
       job.environment()
           .put("MYCELIUM_TOKEN", FleetDirectory.open(data).orElseThrow().client().token());
