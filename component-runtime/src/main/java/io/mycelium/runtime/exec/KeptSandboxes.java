@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -121,7 +122,16 @@ final class KeptSandboxes {
           && ClosedOutputs.dependOnState(slot, attempt)
           && SharedSandbox.suits(slot, attempt)
           && slot.images().isEmpty()
+          && !copiesExecutables()
           && SandboxFolders.hasSmallInputs(attempt.folders().inputs());
+    }
+
+    /**
+     * A process that the node spawns during a copy holds it open briefly, so no exec may follow at
+     * once.
+     */
+    private boolean copiesExecutables() {
+      return slot.spec().scratch() && !slot.trees().of(slot.spec()).executables().isEmpty();
     }
 
     /** The attempt's process, paused. */
@@ -129,6 +139,9 @@ final class KeptSandboxes {
         throws AttemptException, IOException, InterruptedException {
       if (sandbox == null && key != null && isShort(key)) {
         sandbox = KeptSandboxes.this.start(slot, attempt, folders, true).orElse(null);
+        if (sandbox != null) {
+          home = Files.createTempDirectory(attempt.folders().root().getParent(), ".sandbox-");
+        }
       }
       return sandbox == null
           ? AttemptProcess.start(slot, attempt, folders, supervision)
@@ -144,10 +157,8 @@ final class KeptSandboxes {
       if (sandbox != null
           && sandbox.reset(folders)
           && SandboxFolders.hasMovableOutputs(folders.outputs())) {
-        if (home == null) {
-          home = Files.createTempDirectory(attempt.folders().root().getParent(), ".sandbox-");
-        }
-        kept = new Kept(sandbox, SandboxFolders.takeFrom(slot, folders, home), age);
+        Path idle = Objects.requireNonNull(home);
+        kept = new Kept(sandbox, SandboxFolders.takeFrom(slot, folders, idle), age);
         sandbox = null;
       }
       endedShort(key, kept);

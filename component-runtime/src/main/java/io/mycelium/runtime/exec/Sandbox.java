@@ -43,7 +43,7 @@ public final class Sandbox {
 
   static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
 
-  private static final boolean IS_ROOT =
+  static final boolean IS_ROOT =
       ProcFile.value(ProcFile.read(Path.of("/proc/self/status")), "Uid:").equals("0");
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(20);
 
@@ -161,8 +161,6 @@ public final class Sandbox {
       words.addAll(
           mount("--bind", ProgramFolders.createPrivate(node.sharedMemory()), Path.of("/dev/shm")));
       if (command.isEmpty()) {
-        // Any user may change the settings of an IPC namespace that bubblewrap has made for it.
-        words.addAll(IS_ROOT ? List.of() : List.of("--ro-bind", "/proc/sys", "/proc/sys"));
         words.addAll(
             List.of("--mqueue", SharedSandbox.QUEUES, "--remount-ro", SharedSandbox.QUEUES));
       }

@@ -164,24 +164,31 @@ final class SharedSandbox {
 
   /**
    * Ends with the first status, if a child finds other processes and can't open the shell's memory.
-   * At the end of its commands, the shell exits with the last status. It sets no variable, which an
-   * item might export.
+   * At the end of its commands, the shell exits with the last status. Its one variable has a name
+   * that is reserved.
    */
   private static String prologue(String ending) {
+    // Only a node that runs as root covers /proc/sys, since that rules out nested sandboxes.
+    String hasSameSettings =
+        Sandbox.IS_ROOT ? "true" : "[ \"$(settings)\" = \"${MYCELIUM_KERNEL:=$(settings)}\" ]";
     return """
       exec 3>&2 2>/dev/null 4>%1$s
       none() { read -r _ && ! read -r _; }
+      settings() {
+        cd /proc/sys/kernel && command -p cat shmmax shmall shmmni shm_rmid_forced \
+          msgmax msgmni msgmnb sem pid_max ../fs/mqueue/*
+      }
       ended() {
         if kill -0 -1; then status=$1; exec 4>&- </dev/null; %3$s; fi
         set -- $1 %2$s/* %2$s/.[!.]* %2$s/..?*
         [ ! -e "$2" ] && [ ! -e "$3" ] && [ ! -e "$4" ] &&
           none </proc/sysvipc/shm && none </proc/sysvipc/msg && none </proc/sysvipc/sem &&
-          true 5>/proc/self/fd/1 6>/proc/self/fd/3 || exit $1
+          true 5>/proc/self/fd/1 6>/proc/self/fd/3 && %4$s || exit $1
         printf %%03d $1 >&4; return $1
       }
       ( (kill -0 -1 && ! true </proc/1/mem) && true) || exit 1; ended 0
       """
-        .formatted(SHELL.resolveSibling("statuses"), QUEUES, ending);
+        .formatted(SHELL.resolveSibling("statuses"), QUEUES, ending, hasSameSettings);
   }
 
   /** The process of an item, paused. The sandbox's folders must be at these paths. */
@@ -234,9 +241,9 @@ final class SharedSandbox {
                 text.append(quoted(name + "=" + line.declared().getOrDefault(name, value))));
     text.append("; exec");
     line.words().forEach(word -> text.append(quoted(word)));
-    text.append(" <").append(input);
+    text.append(") <").append(input);
     // Opened anew, so that a flag such as O_NONBLOCK does not reach the next item.
-    text.append(" >/proc/self/fd/1 2>/proc/self/fd/3 3>&- 4>&-); ended $?\n");
+    text.append(" >/proc/self/fd/1 2>/proc/self/fd/3 3>&- 4>&-; ended $?\n");
     if (text.indexOf("\0") >= 0) {
       throw AttemptException.notStarted("its command has a NUL character; remove that");
     }

@@ -64,9 +64,6 @@ final class ProgramFixture implements AutoCloseable {
   static final long MEMORY_BYTES = 64L << 20;
   static final ComponentId DEMO = new ComponentId("demo");
 
-  /** The process id of the first item in a shared sandbox; a program alone has a lower one. */
-  static final int FIRST_SHARED_PID = 4;
-
   final Path root;
   final Map<String, String> secrets = new ConcurrentHashMap<>();
   final Map<String, String> env = new HashMap<>();
@@ -202,8 +199,12 @@ final class ProgramFixture implements AutoCloseable {
     Path files = Files.createDirectories(root.resolve("fleet/unpacked-" + generation));
     Files.writeString(files.resolve("run"), file);
     Files.writeString(files.resolve("plain"), "echo plain");
+    // A scratch folder with an executable file would get a sandbox of its own.
+    boolean isInterpreted =
+        !job.isEmpty() && spec.scratch() && List.of(command).equals(List.of("run"));
+    Set<String> executables = isInterpreted ? Set.of() : Set.of("run");
     ProgramTree tree =
-        new ProgramTree(ProgramTree.unpackedIn(files).files(), Set.of("run"), Map.of());
+        new ProgramTree(ProgramTree.unpackedIn(files).files(), executables, Map.of());
     OperationSpec own =
         new OperationSpec(
             sources == null
@@ -214,10 +215,13 @@ final class ProgramFixture implements AutoCloseable {
             spec.outputs());
     Program program =
         new Program(
-            Map.of("run", new Program.Operation(List.of(command), health, own)),
+            Map.of(
+                "run",
+                new Program.Operation(
+                    isInterpreted ? List.of("sh", "run") : List.of(command), health, own)),
             env,
             network,
-            Set.of("run"),
+            executables,
             Map.of(),
             false,
             sandbox);
@@ -313,10 +317,16 @@ final class ProgramFixture implements AutoCloseable {
 
   /** Runs items with this input until one prints a {@code $$} that shows it to follow another. */
   void keepASandbox(LoadedSlot slot, String input) {
+    // A program alone has the id 2, and the first items of all shared sandboxes have one id.
+    Set<String> shared = ConcurrentHashMap.newKeySet();
     await()
         .atMost(SOON)
         .pollInterval(Duration.ofMillis(1))
-        .until(() -> Integer.parseInt(start(slot, input).text().strip()) > FIRST_SHARED_PID);
+        .until(
+            () -> {
+              String pid = start(slot, input).text().strip();
+              return Integer.parseInt(pid) > 2 && shared.add(pid) && shared.size() > 1;
+            });
   }
 
   /** This JVM has just had contact, and its lease lasts this long. */

@@ -31,7 +31,7 @@ final class SharedSandboxTest {
       cd /tmp; ls -A . /dev/shm $MYCELIUM_INPUTS; touch new; stat -c %%a . new /dev/shm
       echo "$LEFT"; ulimit -f; nice; grep Cpus_allowed: /proc/self/status; ls /proc/self/fd
       cat /proc/sysvipc/* /proc/sys/kernel/shmmni /proc/self/oom_score_adj /proc/net/tcp
-      grep -ls 'slee[p]' /proc/[0-9]*/comm
+      unshare -Urpf --mount-proc true; echo $?; grep -ls 'slee[p]' /proc/[0-9]*/comm
       %s
       """
           .formatted(
@@ -254,7 +254,11 @@ final class SharedSandboxTest {
   void items_onAMachineWithoutSharedSandboxes_eachHaveTheirOwn() throws IOException {
     Path bin = Files.createDirectory(root.resolve("bin"));
     Path real = Executables.onPath("bwrap", System.getenv("PATH")).findFirst().orElseThrow();
-    Path bwrap = Files.writeString(bin.resolve("bwrap"), "#!/bin/sh\ncase \"$*\" in *--mqueue*) exit 1; esac; exec '%s' \"$@\"\n".formatted(real));
+    Path bwrap =
+        Files.writeString(
+            bin.resolve("bwrap"),
+            "#!/bin/sh\ncase \"$*\" in *--mqueue*) exit 1; esac; exec '%s' \"$@\"\n"
+                .formatted(real));
     assertThat(bwrap.toFile().setExecutable(true)).isTrue();
 
     try (ProgramFixture other =
@@ -270,6 +274,16 @@ final class SharedSandboxTest {
       other.shareSandboxes();
       assertThat(other.run("echo $$").text()).isEqualTo("2\n");
     }
+  }
+
+  @Test
+  void item_inAScratchFolder_sharesASandboxUnlessAnExecutableIsCopied() throws IOException {
+    node.shareSandboxes();
+    node.spec = SupervisedPrograms.SCRATCH;
+
+    node.keepASandbox(node.script("test ! -e left && touch left && echo $$"), "");
+
+    assertThat(node.start(node.load("#!/bin/sh\necho $$ | tee pid", "./run"), "").text()).isEqualTo("2\n");
   }
 
   @Test

@@ -128,7 +128,11 @@ final class BatchesEndToEnd {
         items("line", List.of("echo $$ >first", "echo $$ $MYCELIUM_TASK >second"))
             + " --job line --batch 5 --output-dir WORK/lined");
 
-    assertThat(work("lined/02.sh/second")).hasContent("5 job.line.2");
+    // The first items of two sandboxes would have the same process id.
+    assertThat(work("lined/02.sh/second"))
+        .content()
+        .endsWith(" job.line.2\n")
+        .doesNotStartWith(Files.readString(work("lined/01.sh/first")).strip() + " ");
     assertThat(
             done("audit why file WORK/lined/02.sh/second")
                 .lines()
@@ -152,7 +156,7 @@ final class BatchesEndToEnd {
 
     // The first process of a new sandbox has the id 2.
     assertThat(results("own", 30)).containsOnly("2");
-    assertThat(results("shared", 30)).contains("2", "5");
+    assertThat(results("shared", 30).distinct()).contains("2").hasSizeGreaterThan(2);
     assertThat(submitted("shared")).isEqualTo(30);
   }
 
