@@ -283,7 +283,8 @@ final class SharedSandboxTest {
 
     node.keepASandbox(node.script("test ! -e left && touch left && echo $$"), "");
 
-    assertThat(node.start(node.load("#!/bin/sh\necho $$ | tee pid", "./run"), "").text()).isEqualTo("2\n");
+    assertThat(node.start(node.load("#!/bin/sh\necho $$ | tee pid", "./run"), "").text())
+        .isEqualTo("2\n");
   }
 
   @Test

@@ -67,7 +67,10 @@ abstract class SupervisedPrograms {
           var _ = first.run(arguments[1]);
         } else {
           first.job = arguments[6];
-          LoadedSlot slot = first.script("if read -r _; then echo $$ | tee $MYCELIUM_OUTPUTS/pid; exit; fi\n" + arguments[1]);
+          LoadedSlot slot =
+              first.script(
+                  "if read -r _; then echo $$ | tee $MYCELIUM_OUTPUTS/pid; exit; fi\n"
+                      + arguments[1]);
           first.keepASandbox(slot, "short\n");
           var _ = first.start(slot, "");
         }
