@@ -168,7 +168,8 @@ final class HostedSlot {
               e.getMessage()
                   + (e.reason() == LoadException.Reason.START_TIMED_OUT
                       ? "; publish a release that starts sooner, or raise startTimeout"
-                      : "; correct the cause or publish another release, and ask again"),
+                      : "; correct the cause or publish another release, and ask again")
+                  + wayBack(),
               e),
           e);
     } catch (HostException e) {
@@ -188,6 +189,20 @@ final class HostedSlot {
     } finally {
       watchers.clear();
     }
+  }
+
+  /** The remedies that an older release allows; a host takes none by itself on a first load. */
+  private String wayBack() {
+    return parts.log().releases().log().stream()
+        .flatMap(log -> log.newestFirst(wanted.component()))
+        .filter(release -> release.version().compareTo(wanted.version()) < 0)
+        .filter(release -> release.whyUnusable().isEmpty())
+        .findFirst()
+        .map(
+            older ->
+                ". To go back, withdraw this release with 'mycelium release yank %s %s', or ask for exactly the older version %s"
+                    .formatted(wanted.component(), wanted.version(), older.version()))
+        .orElse("");
   }
 
   private Started fetchAndStart(CompletableFuture<?> earlier) throws InterruptedException {

@@ -26,6 +26,21 @@ final class MisconductTest extends HostFixture {
   }
 
   @Test
+  void start_ofTheNewestRelease_thatThrows_namesRemediesThatWork() throws IOException {
+    publisher.publish("greeter", "1.0.0");
+    publisher.publish("greeter", "1.1.0", "throws");
+    ComponentHost host = start(builder());
+
+    assertFails(Reason.LOAD_FAILED, () -> greeter(host))
+        .contains("no licence file", "release yank greeter 1.1.0", "older version 1.0.0");
+
+    assertThat(host.acquire("greeter", "1.0.0", Greeter.class).version()).isEqualTo("1.0.0");
+    publisher.yank("greeter", "1.1.0");
+    host.refresh();
+    assertThat(served(host)).isEqualTo("1.0.0");
+  }
+
+  @Test
   void start_thatHangs_isGivenUp() throws IOException {
     publisher.publish("greeter", "1.0.0", "hangs");
     ComponentHost host = start(builder().startTimeout(Duration.ofSeconds(4)));
