@@ -10,10 +10,10 @@ import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
 import io.mycelium.host.HostException.Reason;
 import io.mycelium.runtime.RuntimeLimits;
+import io.mycelium.runtime.services.ContractCheck;
 import io.mycelium.runtime.version.ComponentVersionRegistry;
 import io.mycelium.runtime.version.PublishedVersion;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -154,7 +154,7 @@ public final class ComponentHost implements AutoCloseable {
     } catch (HostException e) {
       // A source may come back, but a wrong root will not pass.
       if (e.reason() == Reason.INTERRUPTED
-          || (e.reason() == Reason.UNTRUSTED && log.describe().refreshedAt().isEmpty())) {
+          || (e.reason() == Reason.UNTRUSTED && !log.hasSeenItsRoot())) {
         throw e;
       }
     }
@@ -168,6 +168,7 @@ public final class ComponentHost implements AutoCloseable {
    * @param contract a public interface that the component provides; the application has its own
    *     copy
    * @throws HostException if the component can't be had; the next call tries again
+   * @throws IllegalArgumentException if a method of the contract has a type that can't be passed
    */
   public <S> Lease<S> acquire(String component, String range, Class<S> contract) {
     return lease(component, range, contract, Use::current);
@@ -211,10 +212,7 @@ public final class ComponentHost implements AutoCloseable {
   private <S> Lease<S> lease(
       String component, String range, Class<S> contract, Function<Use, Binding> load) {
     instances.requireOpen();
-    if (!contract.isInterface() || !Modifier.isPublic(contract.getModifiers())) {
-      throw new IllegalArgumentException(
-          "the contract %s must be a public interface".formatted(contract.getName()));
-    }
+    ContractCheck.require(contract);
     Use use = uses.enter(component, range);
     try {
       load.apply(use).requireContract(contract.getName());
@@ -243,11 +241,17 @@ public final class ComponentHost implements AutoCloseable {
     }
   }
 
-  /** The names of the components with a usable release that provides a contract, in order. */
+  /**
+   * The names of the components with a usable release that provides a contract, in order.
+   *
+   * @throws HostException if the host has never read a release log, and can't read one now
+   */
   public List<String> providers(Class<?> contract) {
     instances.requireOpen();
-    return log.releases().log().stream()
-        .flatMap(known -> ComponentVersionRegistry.of(known).providers(contract.getName()).stream())
+    if (!log.isKnown()) {
+      var _ = Threads.await(log.refresh(), settings.times().acquire(), "the release log");
+    }
+    return ComponentVersionRegistry.of(log.require()).providers(contract.getName()).stream()
         .filter(PublishedVersion::usable)
         .map(release -> release.component().value())
         .distinct()

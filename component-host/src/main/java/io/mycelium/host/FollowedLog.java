@@ -34,6 +34,10 @@ import org.slf4j.LoggerFactory;
 /** The host's verified copy of the release log, which only ever grows. Thread-safe. */
 final class FollowedLog implements AutoCloseable {
   private static final String HEAD_FILE = "head.json";
+
+  /** The time of the last refresh while no source's log has been read to its end. */
+  private static final Instant NEVER = Instant.EPOCH;
+
   private static final Logger LOG = LoggerFactory.getLogger(ComponentHost.class);
 
   private final KeyId root;
@@ -113,6 +117,26 @@ final class FollowedLog implements AutoCloseable {
     return releases;
   }
 
+  /** Whether a source has ever had a log of the trusted root. */
+  boolean hasSeenItsRoot() {
+    return head != null;
+  }
+
+  /** Whether the host has a log that was read to its end, so that it can tell what is missing. */
+  boolean isKnown() {
+    Head seen = head;
+    return releases.log().isPresent() && (seen == null || !seen.refreshedAt().equals(NEVER));
+  }
+
+  /** The log, which must be {@linkplain #isKnown known}. */
+  ReleaseLog require() {
+    if (!isKnown()) {
+      throw new HostException(
+          Reason.SOURCE, "the releases are unknown, since no release log has been read yet");
+    }
+    return releases.log().orElseThrow();
+  }
+
   /** Reads all sources; fails if none of them has the newest log. */
   CompletableFuture<?> refresh() {
     return refreshes.request();
@@ -120,7 +144,9 @@ final class FollowedLog implements AutoCloseable {
 
   HostDescription.Log describe() {
     return new HostDescription.Log(
-        releases.lastIndex(), Optional.ofNullable(head).map(Head::refreshedAt), problems);
+        releases.lastIndex(),
+        Optional.ofNullable(head).map(Head::refreshedAt).filter(time -> !time.equals(NEVER)),
+        problems);
   }
 
   private void readAll() {
@@ -203,10 +229,7 @@ final class FollowedLog implements AutoCloseable {
     } catch (IOException | VerificationException e) {
       // A bad or missing statement must not hide a revocation before it.
       if (longer.lastIndex() > seenLength()) {
-        accept(
-            source,
-            longer,
-            Optional.ofNullable(head).map(Head::refreshedAt).orElseGet(FollowedLog::now));
+        accept(source, longer, Optional.ofNullable(head).map(Head::refreshedAt).orElse(NEVER));
       }
       throw e;
     }

@@ -3,7 +3,6 @@ package io.mycelium.host;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.host.HostException.Reason;
 import io.mycelium.runtime.services.ServiceExchange;
 import java.util.ArrayList;
@@ -26,16 +25,7 @@ final class Uses {
       ServiceExchange services) {
     SequencedMap<ComponentId, Version> select(
         Request request, Function<ComponentId, UpdatePolicy> policy) {
-      ReleaseLog known =
-          log.releases()
-              .log()
-              .orElseThrow(
-                  () ->
-                      new HostException(
-                          Reason.NOT_FOUND,
-                          "%s is unknown, since no release log has been read yet"
-                              .formatted(request)));
-      return new Selector(known, node, kept.of(request), policy).select(request);
+      return new Selector(log.require(), node, kept.of(request), policy).select(request);
     }
 
     /** The release may have been published since the last refresh. */

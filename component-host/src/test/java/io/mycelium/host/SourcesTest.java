@@ -13,12 +13,14 @@ import io.mycelium.distribution.source.StatementFile;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.host.HostException.Reason;
 import io.mycelium.host.WebFolder.Conduct;
+import io.mycelium.host.sample.Greeter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -177,6 +179,45 @@ final class SourcesTest extends HostFixture {
 
     web.behave(Conduct.WORKS);
     assertThat(served(host)).isEqualTo("1.0.0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DOWN", "CUTS"})
+  void providers_beforeAnyLogWasRead_fails_andTheNextCallWorks(Conduct conduct) throws IOException {
+    WebFolder web = serve();
+    web.behave(conduct);
+    ComponentHost host = start(bare().source(web.address()));
+
+    assertFails(Reason.SOURCE, () -> host.providers(Greeter.class))
+        .contains(web.address().toString());
+    assertFails(Reason.SOURCE, () -> host.update("greeter"));
+    assertThat(host.describe().log().refreshedAt()).isEmpty();
+
+    web.behave(Conduct.WORKS);
+    assertThat(host.providers(Greeter.class)).containsExactly("greeter");
+  }
+
+  @Test
+  void firstLog_thatEndsEarly_isNotTakenForTheWholeLog_alsoAfterARestart() throws IOException {
+    publisher.publish("other", "1.0.0");
+    byte[] whole = Files.readAllBytes(publisher.log());
+    Files.write(publisher.log(), Arrays.copyOf(whole, whole.length - 100));
+    var _ =
+        catchThrowableOfType(
+            HostException.class,
+            () -> {
+              try (ComponentHost first = builder().start()) {
+                first.refresh();
+              }
+            });
+    Files.delete(publisher.log());
+    ComponentHost host = start(builder());
+
+    assertFails(Reason.SOURCE, () -> host.providers(Greeter.class));
+    assertFails(Reason.SOURCE, () -> host.acquire("greeter", "^1", Greeter.class));
+
+    Files.write(publisher.log(), whole);
+    assertThat(host.providers(Greeter.class)).containsExactly("greeter", "other");
   }
 
   @Test
