@@ -75,11 +75,10 @@ final class PublishToFolderTest {
     run(0, "bundle create @app --key @acme.key -o @app.bundle");
     run(0, "release publish @app.bundle --key @acme.key" + TO);
 
-    run(
-        0,
-        "release yank app %s --reason old --key @acme.key"
-                .formatted(releases().getFirst().version())
-            + TO);
+    String yank = "release yank app " + releases().getFirst().version();
+    assertThat(run(0, yank + " --reason old --key @acme.key" + TO))
+        .contains("is yanked", "leases", "Reason: old")
+        .doesNotContain("task");
     run(0, "release revoke app 2.0.0 --reason bad --key @acme.key" + TO);
 
     assertThat(releases()).extracting(Release::isUsable).containsExactly(false, true, false);

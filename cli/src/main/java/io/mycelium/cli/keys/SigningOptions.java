@@ -95,6 +95,12 @@ public final class SigningOptions {
     }
     JsonNode answer =
         TargetOption.answer(target.append(statement, keys.read(TargetOption.requireKey(key))));
+    if (statement instanceof ReleaseStatement.Yank(var component, var version, var reason)) {
+      String sentence =
+          "%s %s is yanked. At their next refresh, hosts move its leases to another release in the range, or end them after some minutes. Reason: %s"
+              .formatted(component, version, reason);
+      return command.print(done(command.output, command.output.display().named(sentence), answer));
+    }
     return command.print(done(command.output, statement, answer));
   }
 

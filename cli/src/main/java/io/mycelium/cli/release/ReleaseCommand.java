@@ -254,7 +254,8 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
       name = "yank",
       description =
           "Withdraws a release from new tasks. Running tasks have 'drain-deadline' (10"
-              + " minutes) to finish, then they are placed again.")
+              + " minutes) to finish, then they are placed again. With --to, hosts move their"
+              + " leases to another release.")
   int yank(
       @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
