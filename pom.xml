@@ -58,49 +58,49 @@
     <!-- The API that a first-party component declares. One that uses a later addition overrides it. -->
     <component-api.range>^0.1.0</component-api.range>
 
-    <aircompressor.version>3.3</aircompressor.version>
-    <archunit.version>1.5.0</archunit.version>
+    <aircompressor.version>3.18</aircompressor.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- Chicory's compiler writes classes with it. -->
-    <asm.version>9.9.1</asm.version>
-    <assertj.version>3.27.6</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <asm.version>9.11.1</asm.version>
+    <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <cassandra-driver.version>4.19.4</cassandra-driver.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
     <chicory.version>1.7.5</chicory.version>
-    <config.version>1.4.9</config.version>
+    <config.version>1.4.10</config.version>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
-    <felix.version>7.0.5</felix.version>
-    <google-java-format.version>1.33.0</google-java-format.version>
-    <h2.version>2.4.240</h2.version>
-    <jackson.version>2.21.6</jackson.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
+    <felix.version>8.1.0</felix.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <h2.version>2.6.260</h2.version>
+    <jackson.version>2.23.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jetty.version>12.1.4</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version>
-    <logback.version>1.5.21</logback.version>
-    <lucene.version>10.3.2</lucene.version>
+    <junit.version>6.1.3</junit.version>
+    <logback.version>1.6.10</logback.version>
+    <lucene.version>10.5.2</lucene.version>
     <!-- The oldest Maven that is supported: the plugin says that it needs this one. -->
-    <maven-api.version>3.8.1</maven-api.version>
-    <maven-plugin-tools.version>3.15.2</maven-plugin-tools.version>
-    <maven-resolver.version>2.0.14</maven-resolver.version>
-    <morfologik.version>2.1.9</morfologik.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
+    <maven-api.version>3.10.3</maven-api.version>
+    <maven-plugin-tools.version>3.16.0</maven-plugin-tools.version>
+    <maven-resolver.version>2.0.27</maven-resolver.version>
+    <morfologik.version>2.2.0</morfologik.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
     <pekko.version>1.7.0</pekko.version>
-    <pf4j.version>3.13.0</pf4j.version>
+    <pf4j.version>3.16.1</pf4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <preact.version>10.27.2</preact.version>
+    <preact.version>10.28.0</preact.version>
     <postgresql-driver.version>42.7.15</postgresql-driver.version>
     <prometheus.version>1.10.0</prometheus.version>
     <scala.version>2.13.18</scala.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <spring-boot.version>3.5.7</spring-boot.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
 
     <test.fork.seconds>2700</test.fork.seconds>
     <!-- The flags of the shipped node, so that tests run what users run. -->
@@ -200,7 +200,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>image-tools</artifactId><version>0.1.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>image-tools</artifactId><version>0.1.1</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
@@ -212,7 +212,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>security-services</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>security-services</artifactId><version>0.2.1</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
@@ -220,11 +220,11 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>text-search</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>text-search</artifactId><version>0.2.1</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>vm-manager</artifactId><version>0.3.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>vm-manager</artifactId><version>0.3.1</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
 
@@ -272,7 +272,16 @@
       <dependency><groupId>org.apache.maven</groupId><artifactId>maven-core</artifactId><version>${maven-api.version}</version></dependency>
       <dependency><groupId>org.apache.maven</groupId><artifactId>maven-plugin-api</artifactId><version>${maven-api.version}</version></dependency>
       <dependency><groupId>org.apache.maven.plugin-tools</groupId><artifactId>maven-plugin-annotations</artifactId><version>${maven-plugin-tools.version}</version></dependency>
+      <!-- The resolver's supplier brings parts of Maven, which name an earlier resolver. -->
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-api</artifactId><version>${maven-resolver.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-connector-basic</artifactId><version>${maven-resolver.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-impl</artifactId><version>${maven-resolver.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-named-locks</artifactId><version>${maven-resolver.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-spi</artifactId><version>${maven-resolver.version}</version></dependency>
       <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-supplier-mvn3</artifactId><version>${maven-resolver.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-transport-apache</artifactId><version>${maven-resolver.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-transport-file</artifactId><version>${maven-resolver.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-util</artifactId><version>${maven-resolver.version}</version></dependency>
       <!-- LMDB stores durable keys of distributed data, and there are none. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -341,7 +350,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -360,7 +369,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -380,7 +389,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
@@ -430,7 +439,7 @@
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <configuration>
             <oldVersion>
               <file><path>${maven.multiModuleProjectDirectory}/compatibility/0.4.0/api/${project.artifactId}.jar</path></file>
@@ -460,7 +469,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -493,7 +502,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -501,7 +510,7 @@
             <configuration>
               <rules>
                 <requireJavaVersion><version>[25,26)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                 <dependencyConvergence/>
                 <bannedDependencies>
                   <excludes>

@@ -20,17 +20,6 @@
     <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
   </properties>
 
-  <!-- The resolver's supplier brings Maven 3, which would bring the resolver of before. Not for all modules:
-       component-kit runs in the Maven of its users. -->
-  <dependencyManagement>
-    <dependencies>
-      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-api</artifactId><version>${maven-resolver.version}</version></dependency>
-      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-impl</artifactId><version>${maven-resolver.version}</version></dependency>
-      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-spi</artifactId><version>${maven-resolver.version}</version></dependency>
-      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-util</artifactId><version>${maven-resolver.version}</version></dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>actors</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>cli</artifactId></dependency>

@@ -11,12 +11,12 @@
   </parent>
 
   <artifactId>security-services</artifactId>
-  <version>0.2.0</version>
+  <version>0.2.1</version>
   <name>Mycelium :: security-services</name>
   <description>CertificateManager, SecurityPolicyEngine and AuditLogger.</description>
 
   <properties>
-    <cel.version>0.14.0</cel.version>
+    <cel.version>0.15.0</cel.version>
   </properties>
 
   <dependencies>

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>vm-manager</artifactId>
-  <version>0.3.0</version>
+  <version>0.3.1</version>
   <name>Mycelium :: vm-manager</name>
   <description>QemuIntegration, VmLifecycleManager and KubeVirtController.</description>
 
@@ -22,8 +22,8 @@
   <!-- The versions that this release of fabric8 and its Jackson 3 need. -->
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version></dependency>
-      <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>3.1.1</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.23</version></dependency>
+      <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>3.2</version></dependency>
     </dependencies>
   </dependencyManagement>
 

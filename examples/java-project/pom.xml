@@ -40,7 +40,7 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>example</groupId><artifactId>contract</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.14.5</version></dependency>
+      <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -55,7 +55,7 @@
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <!-- Lets the harness see an unload at once. -->
           <configuration><argLine>-XX:SoftRefLRUPolicyMSPerMB=1</argLine></configuration>
         </plugin>

@@ -7,7 +7,7 @@ fail() {
 }
 
 need_maven() {
-  command -v mvn >/dev/null || fail "no Maven found on PATH; install Maven 3.8 or later, for example with your package manager."
+  command -v mvn >/dev/null || fail "no Maven found on PATH; install Maven 3.10 or later from https://maven.apache.org."
 }
 
 # release JDK KEY: prints a value of the JDK's file "release".

@@ -21,7 +21,7 @@
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><version>0.1.4</version><scope>provided</scope></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>0.1.4</version><scope>test</scope></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.14.5</version><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -33,7 +33,7 @@
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration><argLine>-XX:SoftRefLRUPolicyMSPerMB=1</argLine></configuration>
         </plugin>
         <plugin>

@@ -6,6 +6,7 @@ module io.mycelium.search {
   requires org.apache.lucene.analysis.icu;
   requires org.apache.lucene.analysis.kuromoji;
   requires org.apache.lucene.analysis.smartcn;
+  requires org.apache.lucene.backward_codecs;
   requires org.apache.lucene.core;
   requires org.apache.lucene.highlighter;
   requires org.apache.lucene.queryparser;

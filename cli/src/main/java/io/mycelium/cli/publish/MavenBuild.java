@@ -102,7 +102,7 @@ public final class MavenBuild {
       return maven;
     } catch (IOException e) {
       throw new RefusedException(
-          "'%s' can't be started (%s): install Maven 3.8 or later and put it on the PATH"
+          "'%s' can't be started (%s): install Maven 3.10 or later and put it on the PATH"
               .formatted(command.getFirst(), e.getMessage()),
           e);
     }

@@ -1,5 +1,6 @@
 package io.mycelium.search;
 
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -131,5 +132,19 @@ class TextSearchTest {
     assertThatThrownBy(() -> run("index", "{\"directory\":\"" + files + "\",\"language\":\"x\"}"))
         .hasMessage("language 'X' is none of english, japanese, chinese, polish, ukrainian, other");
     assertThatThrownBy(() -> run("guess", "")).hasMessageContaining("'guess' is unknown");
+  }
+
+  @Test
+  void index_ofTheLastRelease_isSearchedAndExtended() throws Exception {
+    try (Stream<Path> stored = Files.list(Path.of("src/test/resources/index-0.2.0"))) {
+      for (Path file : stored.toList()) {
+        Files.copy(file, data.resolve("index").resolve(file.getFileName()));
+      }
+    }
+    assertThat(run("search", "{\"query\":\"load\"}")).contains("\"total\":1", "old.md");
+
+    index();
+
+    assertThat(run("search", "{\"query\":\"load\"}")).contains("old.md", "en.md");
   }
 }

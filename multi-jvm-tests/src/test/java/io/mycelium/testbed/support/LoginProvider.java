@@ -51,7 +51,7 @@ public final class LoginProvider implements AutoCloseable {
                   "-B",
                   "-f",
                   pom.toString(),
-                  "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
+                  "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                   "-DoutputDirectory=jars")));
       ProcessBuilder builder =
           new ProcessBuilder(

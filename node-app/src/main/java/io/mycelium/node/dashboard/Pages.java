@@ -41,7 +41,7 @@ final class Pages {
 
   /** The version is that of the dependency in the POM. */
   private static final String PREACT =
-      "/META-INF/resources/webjars/preact/10.27.2/dist/preact.module.js";
+      "/META-INF/resources/webjars/preact/10.28.0/dist/preact.module.js";
 
   record Kind(String name, List<String> columns, boolean work) {}
 
