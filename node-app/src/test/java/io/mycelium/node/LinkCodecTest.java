@@ -55,7 +55,9 @@ final class LinkCodecTest {
   @Test
   void request_withoutOptionalFields_isRead() throws IOException {
     assertThat(
-            read("{\"@\": \"Progress\", \"task\": \"a\", \"message\": \"\"}", RunnerReport.class))
+            read(
+                "{\"@\": \"Progress\", \"task\": \"a\", \"message\": \"\", \"status\": \"\"}",
+                RunnerReport.class))
         .isInstanceOf(RunnerReport.Progress.class);
   }
 
