@@ -125,7 +125,6 @@ final class BenchEndToEnd {
     assertThat(metrics("program --tasks 2 --size 2"))
         .contains(
             "task of /bin/true, beyond a direct start",
-            "the same, by one without a supervisor",
             "2 MiB to a task on another node, by curl and sha256sum");
   }
 

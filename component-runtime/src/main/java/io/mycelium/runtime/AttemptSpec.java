@@ -87,7 +87,10 @@ public record AttemptSpec(
    * @param continuation how long it runs on when the node is cut off
    * @param lostAfter how long the task waits for it; null for the default
    */
-  public record Adoption(boolean resumes, Duration continuation, @Nullable Duration lostAfter) {}
+  public record Adoption(boolean resumes, Duration continuation, @Nullable Duration lostAfter) {
+    /** The program is killed when its node's lease ends. */
+    public static final Adoption NEVER = new Adoption(false, Duration.ZERO, Duration.ZERO);
+  }
 
   /** The further items of a batch. */
   @FunctionalInterface

@@ -78,10 +78,11 @@ public sealed interface RunnerCommand extends WireMessage {
         List<Lease> beside,
         String operation,
         byte[] input,
+        long offlineMs,
         ActorRef<RunnerReport> replyTo) {
       return new Start(
-          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true, Lane.NONE,
-          false, null, null, false);
+          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, offlineMs, false, true,
+          Lane.NONE, false, null, null, false);
     }
   }
 

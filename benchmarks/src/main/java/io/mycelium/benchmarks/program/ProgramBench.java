@@ -60,7 +60,6 @@ public final class ProgramBench implements Callable<Integer> {
       """
           .formatted(COMPONENT);
   private static final double MAX_EXTRA_MS = 5;
-  private static final double MAX_SUPERVISED_RATIO = 1.1;
   private static final double MAX_FILE_RATIO = 1.7;
   private static final int WARM_UP_ROUNDS = 10;
   private static final int WARM_UP_MEBIBYTES = 64;
@@ -160,7 +159,6 @@ public final class ProgramBench implements Callable<Integer> {
   private List<Row> starts(FleetClient client, int rounds, Consumer<String> progress)
       throws InterruptedException {
     List<Double> ours = new ArrayList<>();
-    List<Double> unsupervised = new ArrayList<>();
     List<Double> empty = new ArrayList<>();
     List<Double> direct = new ArrayList<>();
     for (int round = 1 - WARM_UP_ROUNDS; round <= rounds; round++) {
@@ -170,14 +168,11 @@ public final class ProgramBench implements Callable<Integer> {
               : "tasks: round %d of %d".formatted(round, rounds));
       for (int i = 0; i < tasks; i++) {
         double programMs = millis(() -> run(client, task(COMPONENT, "nothing")));
-        double unsupervisedMs =
-            millis(() -> run(client, task(COMPONENT, "nothing").withOption("lost-after", "0s")));
         double emptyMs =
             millis(() -> run(client, task(EmptyBundle.COMPONENT, EmptyBundle.OPERATION)));
         double directMs = millis(() -> execute("/bin/true"));
         if (round > 0) {
           ours.add(programMs);
-          unsupervised.add(unsupervisedMs);
           empty.add(emptyMs);
           direct.add(directMs);
         }
@@ -190,12 +185,7 @@ public final class ProgramBench implements Callable<Integer> {
             BENCH, "task of /bin/true, beyond a direct start", "ms", task - start, MAX_EXTRA_MS),
         Row.beside(BENCH, "task of /bin/true, beside a direct start", "ms", task, start),
         Row.beside(
-            BENCH, "the same, beside an empty Java task", "ms", task, Samples.of(empty).median()),
-        Row.limitedRatio(
-            BENCH,
-            "the same, by one without a supervisor",
-            new Row.Compared("ms", task, Samples.of(unsupervised).median()),
-            MAX_SUPERVISED_RATIO));
+            BENCH, "the same, beside an empty Java task", "ms", task, Samples.of(empty).median()));
   }
 
   private List<Row> transfers(

@@ -192,7 +192,9 @@ final class SupervisedProcess implements ProgramProcess {
     switch (phase()) {
       case ENDED -> {}
       case UNSTORED -> throw to.unstored();
-      case KILLED -> throw supervision.lost("it did not stay paused, or its pause was over");
+      case KILLED ->
+          throw supervision.lost(
+              "its node had no lease, and it did not stay paused or could wait no longer");
       case STARTING, RUNNING, PAUSED -> throw supervision.lost("its supervisor was killed");
     }
   }

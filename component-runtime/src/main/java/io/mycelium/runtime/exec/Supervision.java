@@ -94,7 +94,15 @@ final class Supervision {
     SupervisedFolder created = new SupervisedFolder(attempt.folders().root(), record);
     created.create(watcherVariables(maxStdoutBytes));
     use(created);
-    attempt.listener().tell(new AttemptUpdate.Declared(record.token()));
+    if (isNeverAdopted()) {
+      created.withdraw();
+    } else {
+      attempt.listener().tell(new AttemptUpdate.Declared(record.token()));
+    }
+  }
+
+  private boolean isNeverAdopted() {
+    return AttemptSpec.Adoption.NEVER.equals(attempt.options().adoption());
   }
 
   private Map<String, Object> watcherVariables(long maxStdoutBytes) {
@@ -167,7 +175,9 @@ final class Supervision {
 
   /** Throws if the program was killed through its folder, so that its exit status says nothing. */
   void requireNotKilled() throws AttemptException {
-    if (folder().filter(SupervisedFolder::isWithdrawn).isPresent() && !withdrawn) {
+    if (folder().filter(SupervisedFolder::isWithdrawn).isPresent()
+        && !withdrawn
+        && !isNeverAdopted()) {
       throw lost("its node has ended it");
     }
   }

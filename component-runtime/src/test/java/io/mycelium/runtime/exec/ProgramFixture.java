@@ -95,6 +95,7 @@ final class ProgramFixture implements AutoCloseable {
   private Adoptable.@Nullable Pause pause;
 
   private Duration continuation = Duration.ZERO;
+  @Nullable Duration lostAfter;
 
   /** The inputs of the further items of a batch. */
   final Queue<String> items = new ConcurrentLinkedQueue<>();
@@ -361,7 +362,7 @@ final class ProgramFixture implements AutoCloseable {
           }
         };
     var claim = new AttemptSpec.Claim(milliCpus, 0, submitter, job);
-    var terms = new AttemptSpec.Adoption(logged != null, continuation, null);
+    var terms = new AttemptSpec.Adoption(logged != null, continuation, lostAfter);
     AttemptSpec attempt =
         new AttemptSpec(
             new TaskId(task),

@@ -170,6 +170,30 @@ final class SupervisorFaultsTest extends SupervisedPrograms {
   }
 
   @Test
+  void program_thatNobodyAdopts_isKilledWhenTheLeaseEnds_andItsAttemptIsLost() throws IOException {
+    node.lostAfter = Duration.ZERO;
+    ProgramFixture.Attempt attempt = running();
+
+    node.lease(Duration.ZERO);
+
+    assertThat(attempt.text()).contains("its node had no lease");
+    assertThat(attempt.result().lost()).isTrue();
+    assertThat(node.living()).isEmpty();
+  }
+
+  @Test
+  void program_thatNobodyAdopts_isNotKept_andSucceedsWithinTheLease() throws IOException {
+    node.lostAfter = Duration.ZERO;
+    ProgramFixture.Attempt attempt = running();
+    soon(() -> attempt.folders().root().resolve("state").toFile().length() > 1);
+    assertThat(SupervisedFolder.open(attempt.folders().root())).isEmpty();
+
+    stop();
+
+    assertThat(attempt.text()).isEqualTo("done\n");
+  }
+
+  @Test
   void fullDiskUnderTheResult_isNoSuccess() throws IOException {
     Path folder = Files.createDirectories(root.resolve("fleet/attempt-2"));
     Files.createSymbolicLink(folder.resolve("stdout"), FULL_DISK);

@@ -163,7 +163,8 @@ public final class OfflineResidents {
     runner.tell(
         adopted
             ? new RunnerCommand.Watch(run.task(), run.attempt(), reports)
-            : RunnerCommand.Start.offline(own, leases, order.operation(), order.input(), reports));
+            : RunnerCommand.Start.offline(
+                own, leases, order.operation(), order.input(), order.limitMs(), reports));
     return await(order, run, runner, ended);
   }
 

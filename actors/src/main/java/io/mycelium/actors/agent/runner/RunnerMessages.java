@@ -27,7 +27,6 @@ final class RunnerMessages {
    */
   static AttemptSpec specOf(RunnerCommand.Start start) {
     LeaseHolder holder = start.lease().holder();
-    AdoptionTerms terms = start.adoption();
     AttemptSpec.Options options =
         new AttemptSpec.Options(
             ListedFiles.entries(start.files()),
@@ -42,12 +41,7 @@ final class RunnerMessages {
             new AttemptSpec.Claim(
                 start.milliCpus(), start.priority(), start.lane().submitter(), start.lane().job()),
             start.settings(),
-            terms == null
-                ? null
-                : new AttemptSpec.Adoption(
-                    terms.resume() != null,
-                    Duration.ofMillis(start.continueMs()),
-                    terms.lostAfter()));
+            adoption(start));
     return AttemptSpec.of(
         holder.task(), holder.attempt(), start.operation(), start.input(), options);
   }
@@ -80,5 +74,15 @@ final class RunnerMessages {
     return log == null && result.outputs().isEmpty()
         ? null
         : new AttemptFiles(ListedFiles.files(result.outputs()), log);
+  }
+
+  /** A program that nobody adopts is supervised too, so that it ends while its node hangs. */
+  private static AttemptSpec.@Nullable Adoption adoption(RunnerCommand.Start start) {
+    AdoptionTerms terms = start.adoption();
+    if (terms == null) {
+      return start.batch() || start.offlineMs() > 0 ? null : AttemptSpec.Adoption.NEVER;
+    }
+    return new AttemptSpec.Adoption(
+        terms.resume() != null, Duration.ofMillis(start.continueMs()), terms.lostAfter());
   }
 }
