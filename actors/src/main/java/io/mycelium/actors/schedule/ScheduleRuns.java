@@ -1,5 +1,6 @@
 package io.mycelium.actors.schedule;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -43,8 +44,21 @@ public record ScheduleRuns(
         .opened(trigger.run());
   }
 
+  /** The last run that has ended, if it is among the past ones. */
+  public Optional<Past> lastEnded() {
+    return past.reversed().stream().filter(run -> !run.outcome().equals("skipped")).findFirst();
+  }
+
+  /** Skipped runs do not push out the last one that has ended. */
   ScheduleRuns noted(Past run) {
-    return new ScheduleRuns(open, latest(past, run, MAX_PAST), triggered, triggers);
+    List<Past> all = new ArrayList<>(past);
+    all.add(run);
+    if (all.size() > MAX_PAST) {
+      boolean othersAreSkipped =
+          all.stream().skip(1).allMatch(each -> each.outcome().equals("skipped"));
+      all.remove(othersAreSkipped && lastEnded().isPresent() ? 1 : 0);
+    }
+    return new ScheduleRuns(open, List.copyOf(all), triggered, triggers);
   }
 
   ScheduleRuns closed(Past run) {

@@ -10,7 +10,11 @@ import java.util.function.Predicate;
 
 /** Describes a service's status, and why it does not run as its rule asks. */
 record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
-  private record Finding(Status status, String reason) {}
+  private record Finding(Status status, String reason, boolean onRequest) {
+    Finding(Status status, String reason) {
+      this(status, reason, false);
+    }
+  }
 
   ServiceReply of(ServiceName name) {
     ServiceRule rule = state.rule();
@@ -42,7 +46,8 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
             .map(each -> each.at(each.stage(), each.serial(), reason(each)))
             .toList(),
         state.stopped(),
-        addresses(member -> !situation.isDrained(member)));
+        addresses(member -> !situation.isDrained(member)),
+        found.onRequest());
   }
 
   private List<String> addresses(Predicate<NodeId> members) {
@@ -153,13 +158,16 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
         .findFirst()
         .map(
             last ->
-                "the update with version %s %s"
-                    .formatted(
-                        last.revision().version(),
-                        last.requested()
-                            ? "was rolled back on request"
-                            : "has failed: " + last.reason()))
-        .map(what -> new Finding(Status.ROLLED_BACK, what + remedy(name)));
+                new Finding(
+                    Status.ROLLED_BACK,
+                    "the update with version %s %s%s"
+                        .formatted(
+                            last.revision().version(),
+                            last.requested()
+                                ? "was rolled back on request"
+                                : "has failed: " + last.reason(),
+                            remedy(name)),
+                    last.requested()));
   }
 
   private static String remedy(ServiceName name) {

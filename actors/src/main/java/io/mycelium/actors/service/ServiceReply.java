@@ -2,6 +2,7 @@ package io.mycelium.actors.service;
 
 import io.mycelium.actors.event.WireMessage;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The replies of {@link ServiceActor}. */
 public sealed interface ServiceReply extends WireMessage {
@@ -24,6 +25,7 @@ public sealed interface ServiceReply extends WireMessage {
    * @param addresses HOST:PORT of the members that listen
    * @param stopped the last replicas that have stopped
    * @param undrained the addresses of the members that are not drained
+   * @param onRequest whether an operator has asked for the rollback; null from 0.4.0
    */
   record Description(
       String name,
@@ -35,7 +37,8 @@ public sealed interface ServiceReply extends WireMessage {
       List<String> addresses,
       List<Replica> replicas,
       List<Replica.Stopped> stopped,
-      List<String> undrained)
+      List<String> undrained,
+      @Nullable Boolean onRequest)
       implements ServiceReply {}
 
   /** The status of a service: the first of these that applies. */

@@ -79,6 +79,7 @@ final class RollbacksTest {
     web.starts = _ -> Phase.PREPARING;
     assertThat(web.publish("1.0.1").rollBack(null).pass(5).state.replicas()).isEqualTo(before);
     assertThat(web.described().status()).isEqualTo(Status.ROLLED_BACK);
+    assertThat(web.described().onRequest()).isTrue();
   }
 
   @Test

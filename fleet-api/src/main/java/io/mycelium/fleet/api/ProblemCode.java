@@ -19,7 +19,7 @@ public enum ProblemCode {
   NODE_DOWN,
   /** A node runs, but takes no tasks. */
   NODE_NOT_READY,
-  /** The fleet lacks a sclerotium, and a promotable worker can't become a member. */
+  /** The fleet lacks a sclerotium, and a member or a promotable worker can't become one. */
   PROMOTION_FAILED,
   /** A service lacks healthy replicas. */
   SERVICE_FAILING,

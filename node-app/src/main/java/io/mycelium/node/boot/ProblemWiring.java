@@ -12,6 +12,7 @@ import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.release.Publication;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -247,10 +248,12 @@ final class ProblemWiring {
         new ArrayList<>(members.round(names(), expected().keySet(), times.get().heldUpAfter()));
     found.addAll(ofAbsentNodes());
     Instant now = clock.instant();
-    founded()
-        .flatMap(
-            time -> MemberProblems.backup(members.backups(), time, settings.get().backupAge(), now))
-        .ifPresent(found::add);
+    try {
+      MemberProblems.backup(members.backups(), founded(), settings.get().backupAge(), now)
+          .ifPresent(found::add);
+    } catch (JournalUnavailableException e) {
+      found.add(Finding.unresolved(ProblemCode.BACKUP_OLD, "fleet"));
+    }
     Expiries.of(
             "certificate-authority",
             context.self().tls().authorities().current().getNotAfter().toInstant(),
@@ -269,19 +272,15 @@ final class ProblemWiring {
     return found;
   }
 
-  /** The time of the fleet's first event; empty until the journal has answered once. */
+  /** The time of the fleet's first event, or now if there is none yet; empty if it is sealed. */
   private Optional<Instant> founded() {
+    String fleet = FleetSupervisor.KEY.name() + "|" + FleetSupervisor.ID;
     if (founded == null) {
-      try {
-        context
-            .journal()
-            .envelopes(FleetSupervisor.KEY.name() + "|" + FleetSupervisor.ID, 1, 1, 1)
-            .forEach(first -> founded = first.time().wall());
-      } catch (JournalUnavailableException e) {
-        return Optional.empty();
-      }
+      context.journal().envelopes(fleet, 1, 1, 1).forEach(first -> founded = first.time().wall());
     }
-    return Optional.ofNullable(founded);
+    return founded == null && context.journal().base(fleet).isEmpty()
+        ? Optional.of(clock.instant())
+        : Optional.ofNullable(founded);
   }
 
   private List<Finding> joinTokens(JoinTokens tokens) {

@@ -2,13 +2,17 @@ package io.mycelium.node.problem;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.NodeDisk;
+import io.mycelium.actors.fleet.RoleReply;
+import io.mycelium.actors.fleet.Roles;
+import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.spore.CardCapacity;
+import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.runtime.exec.Sandbox;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,9 +32,14 @@ public final class NodeProblems {
 
   private NodeProblems() {}
 
-  /** A node that the fleet has declared lost. */
-  public static Finding lost(String name, Optional<Instant> since) {
-    return down(name, "it is lost").since(since);
+  /** A node that the fleet has declared lost. One that was stopped on purpose may be restarting. */
+  public static Finding lost(String name, History<NodeEvent> history) {
+    Finding lost =
+        history.start("stop", event -> since(NodeEvent.Stopping.class, event)).isPresent()
+            ? down(name, "it was stopped, and has not started again")
+                .after(AdoptionTerms.RESTART_WAIT)
+            : down(name, "it is lost");
+    return lost.since(history.start("loss", event -> since(NodeEvent.Lost.class, event)));
   }
 
   /** A node that the fleet counts on, but that can't be reached. */
@@ -70,6 +79,43 @@ public final class NodeProblems {
         .after(GRACE.multipliedBy(2));
   }
 
+  /**
+   * The problem of a fleet that has enough members for its sclerotia, but runs with fewer.
+   *
+   * @param members the names of the members that run
+   */
+  public static Optional<Finding> sclerotia(RoleReply.Status roles, Map<NodeId, String> members) {
+    List<RoleReply.NodeRole> running =
+        roles.nodes().stream().filter(each -> members.containsKey(each.node())).toList();
+    List<String> others =
+        running.stream()
+            .filter(each -> !each.kind().isSclerotium())
+            .map(each -> members.get(each.node()) + ": " + whyNoSclerotium(each))
+            .sorted()
+            .toList();
+    int count = running.size() - others.size();
+    return running.size() < roles.wanted() || count >= roles.wanted()
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(
+                ProblemCode.PROMOTION_FAILED,
+                "fleet",
+                "%d of its %d sclerotia run, although it has %d members (%s)"
+                    .formatted(count, roles.wanted(), running.size(), others.getFirst()),
+                "'mycelium node readiness' gives each member's reason; fix that, or run 'mycelium node promote NODE'"));
+  }
+
+  private static String whyNoSclerotium(RoleReply.NodeRole member) {
+    String preference =
+        member.preference() == Roles.Preference.EXCUSED
+            ? "it was demoted on request"
+            : "it is not promoted yet";
+    return Stream.of(member.notReady(), member.failure())
+        .filter(reason -> !reason.isEmpty())
+        .findFirst()
+        .orElse(preference);
+  }
+
   /** A member can't read or write the journal. */
   public static Finding journalDown(String says) {
     return Finding.of(
@@ -79,13 +125,12 @@ public final class NodeProblems {
         "run 'mycelium doctor' on a member; free space on the journal's disk, start the warden ('mycelium up') or the database, or let the database take writes");
   }
 
-  /** Classifies a node's event for finding the start of its loss. */
-  public static Onsets.Mark loss(NodeEvent event) {
-    return switch (event) {
-      case NodeEvent.Lost _ -> Onsets.Mark.FIRST;
-      case NodeEvent.Started _ -> Onsets.Mark.CURE;
-      default -> Onsets.Mark.NONE;
-    };
+  /** Finds the last event of a type since the node's start. */
+  private static Onsets.Mark since(Class<? extends NodeEvent> type, NodeEvent event) {
+    if (event instanceof NodeEvent.Started) {
+      return Onsets.Mark.CURE;
+    }
+    return type.isInstance(event) ? Onsets.Mark.FIRST : Onsets.Mark.NONE;
   }
 
   /** The problem of a running node's resources; {@code disk} is empty until it is reported. */

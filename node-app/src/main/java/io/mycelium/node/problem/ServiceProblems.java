@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -118,20 +119,25 @@ public record ServiceProblems(Duration limit, Instant now) {
                       "a new replica must start before the old one stops, so free some capacity or add a node")
                   .since(history.start("replacement", ServiceProblems::replacement))
                   .after(patience(service)));
-      case ROLLED_BACK ->
-          history
-              .start("rollback", ServiceProblems::rollback)
-              .map(
-                  finding(
-                          ProblemCode.UPDATE_FAILED,
-                          service,
-                          "an update or a restart has failed, and the old replicas go on",
-                          "publish a version that works, or restart it again")
-                      ::since);
+      case ROLLED_BACK -> ofRollback(service, history.start("rollback", ServiceProblems::rollback));
       case FAILING, STARTING ->
           Optional.of(Finding.unresolved(ProblemCode.UPDATE_FAILED, "service/" + service.name()));
       case REMOVING, RUNNING, IDLE -> Optional.empty();
     };
+  }
+
+  private static Optional<Finding> ofRollback(
+      ServiceReply.Description service, Optional<Instant> start) {
+    // COMPAT(0.6): a member of 0.4.0 does not say whether the rollback was requested.
+    return Objects.requireNonNullElse(service.onRequest(), start.isEmpty())
+        ? Optional.empty()
+        : Optional.of(
+            finding(
+                    ProblemCode.UPDATE_FAILED,
+                    service,
+                    "an update or a restart has failed, and the old replicas go on",
+                    "publish a version that works, or restart it again")
+                .since(start));
   }
 
   /** A replica may keep its room for as long as it drains. */

@@ -40,14 +40,11 @@ public record WorkProblems(Duration limit) {
                     "'mycelium describe schedule %s' gives the reason; fix the cause and run 'mycelium schedule trigger %s', or pause the schedule"
                         .formatted(name, name))
                 .of(state.rule().plan().template().loads().getFirst().component());
-    // The list of past runs is short, and skipped runs may have pushed out the one that failed.
-    Optional<ScheduleRuns.Past> last =
-        state.runs().past().reversed().stream()
-            .filter(run -> !run.outcome().equals("skipped"))
-            .findFirst();
+    // In a state that 0.4.0 has stored, skipped runs may have pushed out the one that failed.
+    Optional<ScheduleRuns.Past> last = state.runs().lastEnded();
     if (last.map(run -> run.outcome().equals("failed")).orElse(!state.runs().past().isEmpty())) {
       Optional<Instant> start = history.start("failure", WorkProblems::failedRun);
-      if (start.isPresent()) {
+      if (last.isPresent() || start.isPresent()) {
         return Optional.of(finding.apply("its last run has failed").since(start));
       }
     }

@@ -66,7 +66,7 @@ final class ProxyRoutesTest {
     Scaling scaling = new Scaling(1, 1, 1, Duration.ofMinutes(1));
     ServiceRule rule = new ServiceRule(tasks, scaling, 80, Duration.ZERO, hosts);
     return new ServiceReply.Description(
-        "", rule, status, "", 1, 0, addresses, List.of(), List.of(), undrained);
+        "", rule, status, "", 1, 0, addresses, List.of(), List.of(), undrained, false);
   }
 
   private List<String> addressesAfter(List<String> addresses, List<String> undrained) {

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.capability.NodeOffer;
+import io.mycelium.actors.fleet.RoleReply;
+import io.mycelium.actors.fleet.Roles;
 import io.mycelium.actors.keyvalue.KeyValueReply;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.registry.HeadWitnesses;
 import io.mycelium.actors.spore.CardCapacity;
 import io.mycelium.actors.spore.LogHead;
+import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Json;
@@ -21,6 +26,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,12 +94,31 @@ final class FleetProblemsTest {
 
   @Test
   void backup_isDueAWeekAfterTheLastOne_orAfterTheFounding() {
-    assertThat(MemberProblems.backup(List.of(), days(-6), WEEK, NOW)).isEmpty();
-    assertThat(start(MemberProblems.backup(List.of(), days(-9), WEEK, NOW))).contains(days(-2));
-    assertThat(MemberProblems.backup(List.of(days(-20), days(-1)), days(-90), WEEK, NOW)).isEmpty();
-    assertThat(start(MemberProblems.backup(List.of(days(-8), days(900)), days(-90), WEEK, NOW)))
+    assertThat(MemberProblems.backup(List.of(), Optional.of(days(-6)), WEEK, NOW)).isEmpty();
+    assertThat(start(MemberProblems.backup(List.of(), Optional.of(days(-9)), WEEK, NOW)))
+        .contains(days(-2));
+    assertThat(
+            MemberProblems.backup(List.of(days(-20), days(-1)), Optional.of(days(-90)), WEEK, NOW))
+        .isEmpty();
+    assertThat(
+            start(
+                MemberProblems.backup(
+                    List.of(days(-8), days(900)), Optional.of(days(-90)), WEEK, NOW)))
         .contains(days(-1));
-    assertThat(MemberProblems.backup(List.of(), days(-9), Duration.ZERO, NOW)).isEmpty();
+    assertThat(MemberProblems.backup(List.of(), Optional.of(days(-9)), Duration.ZERO, NOW))
+        .isEmpty();
+  }
+
+  @Test
+  void backup_isStillDue_afterTheFoundingIsSealed() {
+    Optional<Instant> sealed = Optional.empty();
+
+    assertThat(start(MemberProblems.backup(List.of(days(-8)), sealed, WEEK, NOW)))
+        .contains(days(-1));
+    assertThat(MemberProblems.backup(List.of(days(-1)), sealed, WEEK, NOW)).isEmpty();
+    assertThat(MemberProblems.backup(List.of(), sealed, WEEK, NOW))
+        .map(each -> each.problem().says())
+        .contains("no backup is recorded");
   }
 
   private static Optional<Finding> token(String name, long made, long ends) {
@@ -318,5 +344,31 @@ final class FleetProblemsTest {
   void releaseLog_of100000Statements_fitsTheDefaultHeap_andALongerOneIsListed() {
     assertThat(Caps.ofHeap(100_000, 490L << 20)).isEmpty();
     assertThat(Caps.ofHeap(300_000, 490L << 20)).isPresent();
+  }
+
+  private static Optional<String> sclerotia(int running, NodeKind... kinds) {
+    List<RoleReply.NodeRole> roles = new ArrayList<>();
+    Map<NodeId, String> members = new HashMap<>();
+    for (NodeKind kind : kinds) {
+      NodeId node = new NodeId(String.valueOf(roles.size()).repeat(NodeId.LENGTH));
+      roles.add(new RoleReply.NodeRole(node, kind, 1, "it is drained", Roles.Preference.NONE, ""));
+      if (roles.size() <= running) {
+        members.put(node, "node-" + roles.size());
+      }
+    }
+    return NodeProblems.sclerotia(
+            new RoleReply.Status(2, null, WitnessSet.NONE, true, roles), members)
+        .map(each -> each.problem().says());
+  }
+
+  @Test
+  void tooFewSclerotia_areAProblem_ifEnoughMembersRun() {
+    NodeKind sclerotium = NodeKind.DYNAMIC_SCLEROTIUM;
+    NodeKind other = NodeKind.RHIZOMORPH;
+
+    assertThat(sclerotia(1, sclerotium, other)).isEmpty();
+    assertThat(sclerotia(3, sclerotium, other, sclerotium)).isEmpty();
+    assertThat(sclerotia(2, sclerotium, other, sclerotium))
+        .contains("1 of its 2 sclerotia run, although it has 2 members (node-2: it is drained)");
   }
 }

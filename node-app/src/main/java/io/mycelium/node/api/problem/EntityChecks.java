@@ -7,6 +7,7 @@ import io.mycelium.actors.fleet.FleetDecisions;
 import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.fleet.RoleReply;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
@@ -63,6 +64,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +85,8 @@ public final class EntityChecks {
   private static final Duration STORES_EVERY = Duration.ofMinutes(1);
 
   /** No key follows this one, so the page after it is empty. */
+  private static final Duration ROLES_EVERY = Duration.ofSeconds(15);
+
   private static final String LAST_KEY = "\uffff".repeat(KeyValueStore.MAX_KEY_LENGTH);
 
   private final Sources parts;
@@ -93,11 +97,12 @@ public final class EntityChecks {
   private final ExpiredTokens expiredTokens;
   private final StatementTimes statements;
 
-  /** The sources of the facts; {@code reachable} has members and workers. */
+  /** The sources of the facts; {@code reachable} has the {@code members} and workers. */
   record Sources(
       Entities entities,
       JournalReader journal,
       Supplier<Set<NodeId>> reachable,
+      Supplier<Set<NodeId>> members,
       Supplier<ReleaseLog> releases,
       LongSupplier maxLogBytes,
       Predicate<JobPlan> isErased,
@@ -110,6 +115,7 @@ public final class EntityChecks {
             context.entities(),
             context.journal(),
             NodeRelay.of(context)::reachable,
+            () -> context.reach().get().reachable(),
             context.registry()::verified,
             () -> ReleaseLogLimit.from(context.config()),
             plan -> PlanKeys.of(KeyRecords.of(context)).template(plan).isEmpty(),
@@ -146,6 +152,7 @@ public final class EntityChecks {
     Duration fresh = ProblemBoard.FRESH;
     board.add("journal", fresh, this::journal);
     board.add("lost nodes", fresh, () -> nodes(expected));
+    board.add("sclerotia", ROLES_EVERY, () -> sclerotia(expected));
     board.add("services", fresh, this::services);
     board.add("residents", fresh, this::residents);
     board.add("schedules", fresh, this::schedules);
@@ -180,10 +187,7 @@ public final class EntityChecks {
       String name = names.get(line.node().value());
       if (name != null && line.standing() != FleetState.Standing.PRESENT) {
         found.add(
-            NodeProblems.lost(
-                name,
-                history(NodeActor.KEY, line.node().value(), NodeActor.EVENTS)
-                    .start("loss", NodeProblems::loss)));
+            NodeProblems.lost(name, history(NodeActor.KEY, line.node().value(), NodeActor.EVENTS)));
       } else if (name != null && !reachable.contains(line.node())) {
         found.add(NodeProblems.unreachable(name));
       }
@@ -196,6 +200,20 @@ public final class EntityChecks {
             "take lost nodes out with 'mycelium node remove'")
         .ifPresent(found::add);
     return found;
+  }
+
+  private List<Finding> sclerotia(Supplier<Map<String, String>> expected) {
+    RoleReply roles =
+        asking.untilAnswered(
+            FleetSupervisor.KEY, FleetSupervisor.ID, FleetCommand.DescribeRoles::new);
+    Map<String, String> names = expected.get();
+    Map<NodeId, String> members = new HashMap<>();
+    for (NodeId member : parts.members().get()) {
+      members.put(member, names.getOrDefault(member.value(), member.shortForm()));
+    }
+    return NodeProblems.sclerotia((RoleReply.Status) roles, members).stream()
+        .map(each -> each.after(limit()))
+        .toList();
   }
 
   private List<Finding> services() {

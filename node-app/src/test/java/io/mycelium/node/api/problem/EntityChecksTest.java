@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.fleet.RoleReply;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.Submitter;
@@ -20,6 +22,7 @@ import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenEvent;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
@@ -80,6 +83,11 @@ final class EntityChecksTest {
         public <M, R> CompletionStage<R> ask(
             EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> message, Duration timeout) {
           Object answer = answers.get(key.name());
+          if (answer != null
+              && message.apply(TestInbox.<R>create().getRef())
+                  instanceof FleetCommand.DescribeRoles) {
+            answer = new RoleReply.Status(0, null, WitnessSet.NONE, true, List.of());
+          }
           if (answer instanceof KeyValueReply.Entries all
               && message.apply(TestInbox.<R>create().getRef())
                   instanceof KeyValueCommand.Page page) {
@@ -105,6 +113,7 @@ final class EntityChecksTest {
         new EntityChecks.Sources(
             entities,
             journal,
+            () -> Set.of(UP),
             () -> Set.of(UP),
             () -> {
               throw new IllegalStateException("this fleet has no release log");

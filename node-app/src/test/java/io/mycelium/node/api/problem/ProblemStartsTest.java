@@ -10,6 +10,8 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentReply;
@@ -41,6 +43,7 @@ import io.mycelium.fleet.api.Problem;
 import io.mycelium.node.api.entity.TimedJournal;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.History;
+import io.mycelium.node.problem.NodeProblems;
 import io.mycelium.node.problem.Onsets;
 import io.mycelium.node.problem.ResidentProblems;
 import io.mycelium.node.problem.ServiceProblems;
@@ -51,6 +54,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The starts of problems follow from the journal, so a member that starts later agrees. */
@@ -91,13 +95,18 @@ final class ProblemStartsTest {
   }
 
   private static Optional<Finding> service(Onsets reader, ServiceReply.Status status) {
+    return service(reader, status, null);
+  }
+
+  private static Optional<Finding> service(
+      Onsets reader, ServiceReply.Status status, @Nullable Boolean onRequest) {
     ServiceRule rule =
         new ServiceRule(RULE, new Scaling(1, 1, 1, Duration.ofMinutes(1)), 80, Duration.ZERO);
     return new ServiceProblems(LIMIT, START)
             .of(
                 new ServiceReply.Description(
-                    "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), List.of(),
-                    List.of()),
+                    "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), List.of(), List.of(),
+                    onRequest),
                 history(reader, ServiceActor.EVENTS))
             .stream()
             .findFirst();
@@ -151,7 +160,34 @@ final class ProblemStartsTest {
     Scaling scaling = new Scaling(1, 1, 1, Duration.ofMinutes(1));
     ServiceRule rule = new ServiceRule(RULE, scaling, 80, Duration.ZERO, List.of(hosts));
     return new ServiceReply.Description(
-        name, rule, status, "", 1, 0, List.of(), List.of(), List.of(), List.of());
+        name, rule, status, "", 1, 0, List.of(), List.of(), List.of(), List.of(), false);
+  }
+
+  @Test
+  void rollback_whoseEventsAreSealed_staysAProblem_unlessItWasRequested() {
+    assertThat(service(onsets, ServiceReply.Status.ROLLED_BACK, false))
+        .map(each -> each.problem().id())
+        .contains("update-failed:service/web");
+    assertThat(service(onsets, ServiceReply.Status.ROLLED_BACK, true)).isEmpty();
+  }
+
+  @Test
+  void schedule_whoseFailedRunIsSealed_staysAProblem_alsoBehindManySkippedRuns() {
+    ScheduleRule rule =
+        new ScheduleRule(
+            "@daily", "UTC", ScheduleRule.Overlap.SKIP, ScheduleRule.Missed.SKIP, PLAN);
+    ScheduleState state =
+        ScheduleState.EMPTY
+            .after(new ScheduleEvent.RuleSet(rule, ADA, START))
+            .after(new ScheduleEvent.RunEnded("a", false, ""));
+    for (int skipped = 0; skipped < 25; skipped++) {
+      assertThat(schedule(state)).isPresent();
+      state = state.after(new ScheduleEvent.RunsSkipped("b" + skipped, START, ""));
+    }
+
+    assertThat(state.runs().past()).hasSize(10);
+    assertThat(state.runs().past().getLast().run()).isEqualTo("b24");
+    assertThat(schedule(state.after(new ScheduleEvent.RunEnded("c", true, "")))).isEmpty();
   }
 
   @Test
@@ -173,6 +209,19 @@ final class ProblemStartsTest {
             })
         .map(each -> each.problem().id())
         .containsExactly("host-name-shared:service/docs", "host-name-shared:service/web");
+  }
+
+  @Test
+  void node_thatWasStoppedOnPurpose_hasTimeToRestart() {
+    journal.write("it", 0, NodeActor.EVENTS.encode(new NodeEvent.Stopping(1)));
+    journal.write("it", 1, NodeActor.EVENTS.encode(new NodeEvent.Lost(1)));
+    journal.write("crashed", 1, NodeActor.EVENTS.encode(new NodeEvent.Lost(1)));
+
+    assertThat(NodeProblems.lost("a", history(onsets, NodeActor.EVENTS)))
+        .extracting(each -> each.problem().since(), Finding::grace)
+        .containsExactly(hour(1), Duration.ofMinutes(2));
+    assertThat(NodeProblems.lost("b", new History<>(onsets, "crashed", NodeActor.EVENTS)).grace())
+        .isZero();
   }
 
   @Test
@@ -312,7 +361,8 @@ final class ProblemStartsTest {
                 List.of(),
                 List.of(healthy(9, revision)),
                 stopped,
-                List.of()),
+                List.of(),
+                false),
             history(onsets, ServiceActor.EVENTS));
   }
 

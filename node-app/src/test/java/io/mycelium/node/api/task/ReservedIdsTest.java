@@ -89,7 +89,8 @@ final class ReservedIdsTest {
           List.of(),
           List.of(),
           List.of(),
-          List.of());
+          List.of(),
+          false);
     }
   }
 }
