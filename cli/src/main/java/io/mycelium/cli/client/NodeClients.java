@@ -4,6 +4,7 @@ import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenState;
 import java.net.URI;
 import java.nio.file.Files;
@@ -162,7 +163,7 @@ public final class NodeClients {
     fleet.directory().ifPresent(DirectoryAccess::requireApi);
     // Nodes answer without their warden too.
     List<WardenState.NodeState> running = LocalNodes.running(data);
-    if (running.isEmpty()) {
+    if (running.isEmpty() && WardenClient.find(data).isEmpty()) {
       throw new RefusedException(
           "no fleet runs in %s; start one with 'mycelium up --data %s'".formatted(data, data));
     }
@@ -172,8 +173,13 @@ public final class NodeClients {
             .map(each -> URI.create(each.http()))
             .toList();
     if (ready.isEmpty()) {
+      String why = LocalNodes.standings(data, false);
       throw new RefusedException(
-          fleet.node().map("no node named "::concat).orElse("no node") + " is ready in " + data);
+          "%s is ready in %s%s"
+              .formatted(
+                  fleet.node().map("no node named "::concat).orElse("no node"),
+                  data,
+                  why.isEmpty() ? "" : ": " + why));
     }
     return ready;
   }

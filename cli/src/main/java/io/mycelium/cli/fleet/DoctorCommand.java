@@ -367,22 +367,8 @@ public final class DoctorCommand extends FleetCommand {
     return bad ? Finding.BAD : hint ? Finding.HINT : Finding.OK;
   }
 
-  private static String withAdvice(String why) {
+  static String withAdvice(String why) {
     return ReleaseAdvice.in(why).map(advice -> why + " -> " + advice).orElse(why);
-  }
-
-  /** Why a node takes no requests, and what to do. A worker's problem names its own remedy. */
-  public static String standing(WardenState.NodeState node, boolean worker) {
-    String why =
-        "%s is %s%s"
-            .formatted(
-                node.name(),
-                node.phase(),
-                node.problem().isEmpty() ? "" : ": " + withAdvice(node.problem()));
-    String when = node.problem().isEmpty() ? "" : "once that is solved, ";
-    return node.isHeld() && (!worker || node.problem().isEmpty())
-        ? "%s; %s'mycelium node-process release %s' lets it run".formatted(why, when, node.name())
-        : why;
   }
 
   private Check nodes() {
@@ -401,9 +387,9 @@ public final class DoctorCommand extends FleetCommand {
       return new Check("nodes", true, "the fleet is down; start it with 'mycelium up'");
     }
     List<String> notReady =
-        warden.get().state().nodes().stream()
-            .filter(node -> !node.isReady())
-            .map(node -> standing(node, fleet.isWorker()))
+        warden.get().nodes().stream()
+            .filter(node -> !node.isReady() || !node.isRunning())
+            .map(node -> withAdvice(LocalNodes.standing(fleet.data(), node, fleet.isWorker())))
             .toList();
     int all = warden.get().state().nodes().size();
     String says =

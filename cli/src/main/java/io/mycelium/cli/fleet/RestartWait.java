@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.warden.ProcessMark;
@@ -45,8 +46,8 @@ record RestartWait(Path data, ProcessMark old, ProcessMark starter, RestartPlan.
       Deadline.pause(POLL);
     }
     throw failed(
-        "the nodes are not ready after %d minutes; see %s and %s/nodes/*/node.log"
-            .formatted(LIMIT.toMinutes(), log(), data));
+        "the nodes are not ready after %d minutes (%s); see %s and %s/nodes/*/node.log"
+            .formatted(LIMIT.toMinutes(), LocalNodes.standings(data, false), log(), data));
   }
 
   private void requireThisInstallation(WardenClient warden) {

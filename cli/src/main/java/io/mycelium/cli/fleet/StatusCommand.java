@@ -6,6 +6,7 @@ import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.BundledComponents;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.ListedNode;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cli.client.SandboxNotes;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
@@ -32,7 +33,6 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeFolders;
-import io.mycelium.machine.warden.StartWait;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -112,7 +112,6 @@ public final class StatusCommand extends FleetCommand {
         }
       } else {
         localNode(node, null);
-        StartWait.of(folder, node).ifPresent(status::note);
         status.note("%s says why the worker is not ready".formatted(folder.resolve("node.log")));
       }
     }
@@ -178,7 +177,7 @@ public final class StatusCommand extends FleetCommand {
           "the warden has died; start a new one with 'mycelium up --data %s'"
               .formatted(fleet.data()));
     }
-    return state.map(WardenState::nodes).orElse(List.of());
+    return state.isEmpty() ? List.of() : LocalNodes.all(fleet.data());
   }
 
   private void localNode(WardenState.NodeState node, @Nullable CompletableFuture<JsonNode> ready) {
@@ -186,11 +185,12 @@ public final class StatusCommand extends FleetCommand {
       Optional<String> failure = failure(ready).map(why -> node.name() + ": " + why);
       status.localNode(
           node.name(), failure.isEmpty() ? "up" : "not-ready", node.http(), failure.orElse(""));
-    } else if (node.isReady()) {
-      status.localNode(node.name(), "dead", "", node.name() + " has died");
     } else {
       status.localNode(
-          node.name(), node.phase(), "", DoctorCommand.standing(node, fleet.isWorker()));
+          node.name(),
+          node.isReady() ? "dead" : node.phase(),
+          "",
+          DoctorCommand.withAdvice(LocalNodes.standing(fleet.data(), node, fleet.isWorker())));
     }
   }
 

@@ -259,8 +259,14 @@ public final class Warden implements AutoCloseable {
     boolean steady = times.ended(name);
     LOG.atLevel(toldToStop.contains(name) ? Level.INFO : Level.WARN)
         .log("{} (process {}) has ended with {}", name, process.mark().pid(), how);
-    toldToStop.remove(name);
-    change(before.ended(nanos.getAsLong(), steady));
+    NodeStatus after = before.ended(nanos.getAsLong(), steady);
+    if (!toldToStop.remove(name) && before.keepsCrashing()) {
+      after =
+          after.refused(
+              "its process keeps ending before it is ready, last with %s; see %s"
+                  .formatted(how, NodeLog.of(plan.fleet().node(name))));
+    }
+    change(after);
     seeded.remove(name);
     if (!stopping) {
       reporter.report(plan.fleet().node(name), before.ready(), process.mark().pid());
@@ -277,17 +283,19 @@ public final class Warden implements AutoCloseable {
     publish();
   }
 
+  /** The present state, which the state file may lack, as on a full disk. */
+  WardenState state() {
+    return new WardenState(
+        plan.fleet().root().toString(),
+        ProcessMark.current(),
+        control.port(),
+        plan.secret(),
+        nodes.values().stream().map(node -> node.state(times.startTook(node.name()))).toList());
+  }
+
   private void publish() {
     try {
-      changes.accept(
-          new WardenState(
-              plan.fleet().root().toString(),
-              ProcessMark.current(),
-              control.port(),
-              plan.secret(),
-              nodes.values().stream()
-                  .map(node -> node.state(times.startTook(node.name())))
-                  .toList()));
+      changes.accept(state());
       unpublished = false;
     } catch (WardenException e) {
       if (!unpublished) {

@@ -7,6 +7,7 @@ import io.mycelium.machine.warden.WardenCall.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -16,6 +17,8 @@ public final class WardenClient {
 
   // A long operation reports its progress every second.
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+
+  private static final Duration STATE_LIMIT = Duration.ofSeconds(2);
 
   private final WardenState state;
 
@@ -31,6 +34,25 @@ public final class WardenClient {
   /** The state file's content when the warden was found. */
   public WardenState state() {
     return state;
+  }
+
+  /**
+   * The nodes as the warden knows them. It is asked only if its file names a process that has
+   * ended, since it may be unable to write that file.
+   */
+  public List<WardenState.NodeState> nodes() {
+    if (state.nodes().stream().allMatch(node -> node.pid() == 0 || node.isRunning())) {
+      return state.nodes();
+    }
+    Answer answer;
+    try {
+      answer = answerTo(new WardenCall.Order(state.secret(), "state", ""), STATE_LIMIT, _ -> {});
+    } catch (WardenException silent) {
+      return state.nodes();
+    }
+    return answer.kind() == Answer.Kind.DONE
+        ? parse(answer.text(), WardenState.class).nodes()
+        : state.nodes();
   }
 
   /** Gives an order and waits for its end. */
@@ -67,7 +89,7 @@ public final class WardenClient {
     try {
       return Json.MAPPER.readValue(json, type);
     } catch (JsonProcessingException e) {
-      throw new WardenException("not a message of a restart: " + e.getOriginalMessage(), e);
+      throw new WardenException("not a message of a warden: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -77,16 +99,16 @@ public final class WardenClient {
   }
 
   private String call(WardenCall call, Consumer<String> progress) {
-    Answer answer = answerTo(call, progress);
+    Answer answer = answerTo(call, ANSWER_LIMIT, progress);
     if (answer.kind() != Answer.Kind.DONE) {
       throw new WardenException(answer.text());
     }
     return answer.text();
   }
 
-  private Answer answerTo(WardenCall call, Consumer<String> progress) {
+  private Answer answerTo(WardenCall call, Duration limit, Consumer<String> progress) {
     try (LineSocket socket = LineSocket.connect(state.controlPort(), CONNECT_LIMIT)) {
-      socket.limitReads(ANSWER_LIMIT);
+      socket.limitReads(limit);
       socket.write(call);
       Answer answer = socket.read(Answer.class);
       while (answer.kind() == Answer.Kind.PROGRESS) {

@@ -22,6 +22,11 @@ final class WardenDesk implements ControlServer.Desk {
   public String order(WardenCall.Order order, Consumer<String> progress) {
     String argument = order.argument();
     return switch (order.verb()) {
+      case "state" -> {
+        StringBuilder json = new StringBuilder();
+        loop.now(() -> json.append(Json.write(warden.state())));
+        yield json.toString();
+      }
       case "restart-plan" -> Json.write(restart.describe());
       case "restart-check" -> {
         plan.successor().check(WardenClient.parse(argument, RestartOrder.class));

@@ -1,8 +1,11 @@
 package io.mycelium.machine.warden;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,5 +20,40 @@ final class StartWaitTest {
 
     assertThat(new StartWait(node.pid(), "a copy").write(folder)).isTrue();
     assertThat(StartWait.of(folder, node)).contains("c waits: a copy");
+  }
+
+  private static final WardenState.NodeState NODE =
+      new WardenState.NodeState("a", "starting", ProcessMark.current(), null, "", 0);
+
+  @Test
+  void step_thatTakesLong_showsItsReason_untilItEnds(@TempDir Path folder) {
+    StartWait.during(
+        folder,
+        Duration.ZERO,
+        () -> "no majority",
+        () ->
+            await()
+                .atMost(Duration.ofSeconds(30))
+                .until(
+                    () -> StartWait.of(folder, NODE), Optional.of("a waits: no majority")::equals));
+
+    assertThat(StartWait.of(folder, NODE)).isEmpty();
+  }
+
+  @Test
+  void step_thatIsQuick_writesNothing(@TempDir Path folder) {
+    StartWait.during(folder, () -> "no majority", () -> {});
+
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void node_thatEndsThreeTimesBeforeItIsReady_keepsCrashing() {
+    NodeStatus once = NodeStatus.waiting("a").ended(0, false).started(ProcessMark.current());
+    NodeStatus twice = once.ended(0, false).started(ProcessMark.current());
+
+    assertThat(once.keepsCrashing()).isFalse();
+    assertThat(twice.keepsCrashing()).isTrue();
+    assertThat(twice.refused("its own reason").keepsCrashing()).isFalse();
   }
 }

@@ -21,6 +21,7 @@ import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.NodeChannel;
+import io.mycelium.machine.warden.StartWait;
 import io.mycelium.node.wiring.LocalNode;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.RunningNode;
@@ -139,10 +140,12 @@ public final class BootstrapAgent implements RunningNode {
     if (address.isAdvertised()) {
       machine = Optional.of(new MachineWiring(fleet, settings, networking, revoked));
       machine.get().start(ended, lasting);
-      awaitUp(
-          networking,
-          networking.whenUp(),
-          "of the other machines, which must reach it at " + address.ip());
+      String others = "of the other machines, which must reach it at " + address.ip();
+      StartWait.during(
+          fleet.node(order.name()),
+          () ->
+              "it has not joined the cluster %s; check the network between them".formatted(others),
+          () -> awaitUp(networking, networking.whenUp(), others));
       refuseTwin(networking, order.name(), lasting);
     } else {
       awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());

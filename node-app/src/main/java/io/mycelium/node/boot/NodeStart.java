@@ -13,12 +13,14 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.warden.StartWait;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -92,6 +94,16 @@ final class NodeStart {
   }
 
   private <R> R answered(String what, Supplier<CompletionStage<R>> ask) {
+    AtomicReference<R> reply = new AtomicReference<>();
+    StartWait.during(
+        context.self().directory().node(context.self().name()),
+        () ->
+            "the fleet can't record its start, which needs the journal and a majority of the members",
+        () -> reply.set(repeated(what, ask)));
+    return reply.get();
+  }
+
+  private <R> R repeated(String what, Supplier<CompletionStage<R>> ask) {
     Duration limit = context.settings().startLimit();
     Deadline deadline = Deadline.after(limit);
     while (true) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.RootCommand;
-import io.mycelium.cli.fleet.DoctorCommand;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressBar;
@@ -15,12 +15,14 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeRenewal;
 import io.mycelium.machine.warden.ProcessMark;
+import io.mycelium.machine.warden.StartWait;
 import io.mycelium.machine.warden.WardenState;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.Tokens;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpClient;
@@ -431,13 +433,25 @@ final class CommandLineTest {
   @Test
   void node_thatIsHeld_isToldWithItsRemedy() {
     assertThat(
-            DoctorCommand.standing(
-                new WardenState.NodeState("node-3", "held", ProcessMark.NONE, null, "", 0), true))
+            LocalNodes.standing(
+                temp,
+                new WardenState.NodeState("node-3", "held", ProcessMark.NONE, null, "", 0),
+                true))
         .isEqualTo("node-3 is held; 'mycelium node-process release node-3' lets it run");
     var removed = new WardenState.NodeState("a", "held", ProcessMark.NONE, null, "removed", 0);
-    assertThat(DoctorCommand.standing(removed, true)).isEqualTo("a is held: removed");
-    assertThat(DoctorCommand.standing(removed, false))
+    assertThat(LocalNodes.standing(temp, removed, true)).isEqualTo("a is held: removed");
+    assertThat(LocalNodes.standing(temp, removed, false))
         .endsWith("removed; once that is solved, 'mycelium node-process release a' lets it run");
+  }
+
+  @Test
+  void node_thatWaitsAtItsStart_isToldWithItsReason() throws IOException {
+    var node = new WardenState.NodeState("a", "starting", ProcessMark.current(), null, "", 0);
+    Path folder = Files.createDirectories(node.directory(temp));
+    assertThat(new StartWait(node.pid(), "the database refuses it").write(folder)).isTrue();
+
+    assertThat(LocalNodes.standing(temp, node, false))
+        .isEqualTo("a is starting; a waits: the database refuses it");
   }
 
   @Test
