@@ -153,9 +153,7 @@ record AdoptionDecisions(
             counts));
   }
 
-  /**
-   * A member that has just started or resumed can't tell whether the fleet had any member before.
-   */
+  /** Whether the fleet was without members after this time, and until a moment ago. */
   private boolean hasJustStartedAfter(Instant time) {
     return uptime.compareTo(AdoptionTerms.RESTART_WAIT) < 0 && now.minus(uptime).isAfter(time);
   }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * The facts by which a task waits for a paused attempt. No call blocks.
  *
  * @param lostAfter the fleet's setting; empty for the default
- * @param uptime how long this member has hosted entities without a restart or a freeze
+ * @param uptime how long the fleet has had a member that was neither stopped nor frozen
  * @param removed whether a node was removed from the fleet or revoked
  * @param member whether a node is this member, or one that it has seen in the cluster
  */

@@ -9,6 +9,7 @@ import io.mycelium.actors.fleet.FleetWaker;
 import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleaseView;
+import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
@@ -35,10 +36,11 @@ import io.mycelium.node.file.ViewsWithFiles;
 import io.mycelium.node.gateway.GatewayWiring;
 import io.mycelium.node.release.JournalStatements;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,8 +61,10 @@ final class EntityWiring {
   private final TaskObserver tasks;
   private final CancelledRuns cancelledRuns;
   private final GatewayWiring gateway;
+  private final Presence presence;
 
-  EntityWiring(NodeContext context, TaskObserver tasks, GatewayWiring gateway) {
+  EntityWiring(NodeContext context, TaskObserver tasks, GatewayWiring gateway, Presence presence) {
+    this.presence = presence;
     this.gateway = gateway;
     this.context = context;
     this.journal = context.journal();
@@ -103,7 +107,7 @@ final class EntityWiring {
             tasks,
             StoredTaskKeys.of(context),
             new FollowedJobs(context, files),
-            adoption(reach),
+            adoption(),
             busy::isBusy,
             context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
@@ -124,9 +128,23 @@ final class EntityWiring {
         () -> busy.refresh(board, asking::originOf));
   }
 
-  private AdoptionPorts adoption(Supplier<SporeFleetViews.Reach> reach) {
-    Presence presence = new Presence(InstantSource.system(), () -> reach.get().members());
+  /** Learns for how long the fleet has had members. Blocks for a few seconds at most. */
+  void askForUptime() {
+    RelayEndpoint.Request question =
+        new RelayEndpoint.Request(Presence.ROUTE, Map.of(), Map.of(), "", "");
+    presence.askOthers(
+        context.reach().get().reachable().stream().filter(node -> !node.equals(context.node())),
+        node ->
+            NodeRelay.of(context)
+                .call(node, question, WAKE_EVERY)
+                // COMPAT(0.6): a member of 0.4.0 lacks the route.
+                .map(answer -> answer.status() == 200 ? Long.parseLong(answer.json()) : 0)
+                .map(Duration::ofMillis));
+  }
+
+  private AdoptionPorts adoption() {
     context.repeat(Duration.ZERO, WAKE_EVERY, presence::observe);
+    context.repeatBlocking("asking other members for their uptime", WAKE_EVERY, this::askForUptime);
     return new AdoptionPorts(
         context.live().reading(LostAfter::from),
         presence::uptime,

@@ -8,6 +8,7 @@ import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.journal.OldestVersion;
 import io.mycelium.machine.warden.ControlLine;
+import io.mycelium.machine.warden.StartWait;
 import io.mycelium.node.agent.OrderlyStop;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
@@ -59,7 +60,8 @@ final class LiveNode implements AutoCloseable {
         new EntityWiring(
             context,
             features.taskMetrics.and(features.pace).and(features.taskWatch),
-            features.gateway);
+            features.gateway,
+            features.presence);
     FleetEntities regions =
         entities.start(features.agent.observations(), features.agent.files().fleet());
     ActorRef<NodeAgent.Command> agent = features.start();
@@ -78,7 +80,11 @@ final class LiveNode implements AutoCloseable {
         "standing",
         NodeStanding.create(
             context.node(), incarnation, context.entities(), agent, ended, superseded));
-    awaitView(context.settings().startLimit());
+    StartWait.during(
+        context.self().directory().node(context.self().name()),
+        () -> "it lacks the fleet's cards or its release log. " + context.registry().waitsFor(),
+        () -> awaitView(context.settings().startLimit()));
+    entities.askForUptime();
     api.start();
     features.kubernetes.start();
     features.gateway.start();

@@ -263,6 +263,8 @@ final class MemberApi implements AutoCloseable {
         dashboard.shared()::serve,
         MemberChecks.ROUTE,
         _ -> checks.serve(),
+        Presence.ROUTE,
+        _ -> new RelayEndpoint.Answer(200, Long.toString(features.presence.uptime().toMillis())),
         UnsavedState.ROUTE,
         _ -> UnsavedState.serve(context.folders(), false),
         LocalErasure.ROUTE,

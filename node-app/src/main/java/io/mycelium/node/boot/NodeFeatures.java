@@ -81,6 +81,7 @@ final class NodeFeatures implements AutoCloseable {
   final HoldWatch hold;
   final GatewayWiring gateway;
   final OpenEntities open;
+  final Presence presence;
   final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
   final TaskWatch taskWatch = new TaskWatch(System::nanoTime);
   final SubmissionPace pace = new SubmissionPace(System::nanoTime);
@@ -92,6 +93,7 @@ final class NodeFeatures implements AutoCloseable {
   NodeFeatures(NodeContext context, HttpSettings api, Optional<KnownRoster> roster) {
     this.context = context;
     this.open = new OpenEntities(context.journal(), System::nanoTime);
+    this.presence = new Presence(InstantSource.system(), () -> context.reach().get().members());
     LeaseKeeper lease =
         LeaseKeeper.start(
             context.system(),
