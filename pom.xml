@@ -73,7 +73,7 @@
     <errorprone.version>2.54.0</errorprone.version>
     <fastcsv.version>4.4.1</fastcsv.version>
     <felix.version>8.1.0</felix.version>
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <google-java-format.version>1.36.1</google-java-format.version>
     <h2.version>2.6.260</h2.version>
     <jackson.version>2.23.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
