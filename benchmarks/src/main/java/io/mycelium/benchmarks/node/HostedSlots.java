@@ -184,7 +184,8 @@ final class HostedSlots implements Bundles, Slots, SlotTasks {
       return RunningTask.ended(AttemptResult.succeeded(new byte[0]));
     }
     LeaseHolder holder = new LeaseHolder(attempt.task(), attempt.attempt());
-    if (attempt.options().adoption() != null) {
+    AttemptSpec.Adoption terms = attempt.options().adoption();
+    if (terms != null && !terms.equals(AttemptSpec.Adoption.NEVER)) {
       String token = pausedTokens.remove(holder);
       if (token == null) {
         token = UUID.randomUUID().toString();

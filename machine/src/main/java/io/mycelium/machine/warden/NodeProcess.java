@@ -19,6 +19,7 @@ final class NodeProcess {
   private final ProcessHandle handle;
   private final ProcessMark mark;
   private final @Nullable Process child;
+  private volatile boolean wasKilled;
 
   private NodeProcess(ProcessHandle handle, @Nullable Process child) {
     this.handle = handle;
@@ -68,7 +69,12 @@ final class NodeProcess {
   }
 
   void kill() {
+    wasKilled = true;
     handle.destroyForcibly();
+  }
+
+  boolean wasKilled() {
+    return wasKilled;
   }
 
   /** Waits for the end; false if it still runs after the time. */

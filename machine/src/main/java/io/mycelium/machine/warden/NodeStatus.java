@@ -39,7 +39,6 @@ record NodeStatus(
     HELD
   }
 
-  private static final int CRASHES_OF_A_LOOP = 3;
   private static final Duration FIRST_DELAY = Duration.ofMillis(200);
   private static final Duration MAX_DELAY = Duration.ofSeconds(20);
 
@@ -89,11 +88,6 @@ record NodeStatus(
     long delay = new Backoff(FIRST_DELAY, MAX_DELAY).after(counted).toNanos();
     Phase next = phase == Phase.HELD ? Phase.HELD : Phase.WAITING;
     return new NodeStatus(name, next, ProcessMark.NONE, null, problem, counted, nowNanos + delay);
-  }
-
-  /** Whether it has ended repeatedly during its start, without saying why. */
-  boolean keepsCrashing() {
-    return ready == null && problem.isEmpty() && failures >= CRASHES_OF_A_LOOP - 1;
   }
 
   NodeStatus held() {

@@ -56,9 +56,9 @@ public record StartWait(long pid, String reason) {
     }
   }
 
-  /** The reason of a node's present process, while that is starting and has no problem. */
+  /** The reason of a node's present process, while that is starting. */
   public static Optional<String> of(Path folder, WardenState.NodeState node) {
-    return node.ready() != null || !node.problem().isEmpty()
+    return node.ready() != null
         ? Optional.empty()
         : PrivateFiles.read(folder.resolve(FILE), StartWait.class)
             .filter(wait -> wait.pid() == node.pid() && !wait.reason().isEmpty())

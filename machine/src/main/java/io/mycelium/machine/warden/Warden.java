@@ -260,7 +260,11 @@ public final class Warden implements AutoCloseable {
     LOG.atLevel(toldToStop.contains(name) ? Level.INFO : Level.WARN)
         .log("{} (process {}) has ended with {}", name, process.mark().pid(), how);
     NodeStatus after = before.ended(nanos.getAsLong(), steady);
-    if (!toldToStop.remove(name) && before.keepsCrashing()) {
+    boolean isOnPurpose = toldToStop.remove(name) || process.wasKilled();
+    if (!isOnPurpose
+        && before.ready() == null
+        && times.keepsCrashing(name)
+        && before.problem().isEmpty()) {
       after =
           after.refused(
               "its process keeps ending before it is ready, last with %s; see %s"

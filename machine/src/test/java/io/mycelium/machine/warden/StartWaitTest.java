@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,11 +50,11 @@ final class StartWaitTest {
 
   @Test
   void node_thatEndsThreeTimesBeforeItIsReady_keepsCrashing() {
-    NodeStatus once = NodeStatus.waiting("a").ended(0, false).started(ProcessMark.current());
-    NodeStatus twice = once.ended(0, false).started(ProcessMark.current());
+    RunTimes times = new RunTimes(() -> 0);
+    assertThat(List.of(times.keepsCrashing("a"), times.keepsCrashing("a"))).containsOnly(false);
+    assertThat(times.keepsCrashing("a")).isTrue();
 
-    assertThat(once.keepsCrashing()).isFalse();
-    assertThat(twice.keepsCrashing()).isTrue();
-    assertThat(twice.refused("its own reason").keepsCrashing()).isFalse();
+    times.ready("a");
+    assertThat(times.keepsCrashing("a")).isFalse();
   }
 }

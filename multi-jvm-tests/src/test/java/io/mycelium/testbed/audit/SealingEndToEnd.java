@@ -77,6 +77,10 @@ final class SealingEndToEnd {
     done("down");
     assertThat(done("audit verify")).contains("intact");
     fleet.up();
+    assertThat(done("get problems")).doesNotContain("backup-old");
+    done("config set problems.backup-age 1s");
+    await("a backup that is due", () -> done("get problems").contains("backup-old"));
+    done("config unset problems.backup-age");
     done("task submit --id first --wait" + OPERATION);
     done("run script main --each-line WORK/lines --job many");
     assertThat(done("audit why task first")).contains("succeeded", "are sealed");

@@ -9,6 +9,7 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
+import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.distribution.release.Publication;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.fleet.api.Problem;
@@ -51,6 +52,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -272,15 +274,16 @@ final class ProblemWiring {
     return found;
   }
 
-  /** The time of the fleet's first event, or now if there is none yet; empty if it is sealed. */
-  private Optional<Instant> founded() {
-    String fleet = FleetSupervisor.KEY.name() + "|" + FleetSupervisor.ID;
+  /** The time of the fleet's first event, or once that is sealed, of its certificate authority. */
+  private Instant founded() {
     if (founded == null) {
-      context.journal().envelopes(fleet, 1, 1, 1).forEach(first -> founded = first.time().wall());
+      context
+          .journal()
+          .envelopes(FleetSupervisor.KEY.name() + "|" + FleetSupervisor.ID, 1, 1, 1)
+          .forEach(first -> founded = first.time().wall());
     }
-    return founded == null && context.journal().base(fleet).isEmpty()
-        ? Optional.of(clock.instant())
-        : Optional.ofNullable(founded);
+    Instant validFrom = context.self().tls().authorities().current().getNotBefore().toInstant();
+    return Objects.requireNonNullElse(founded, validFrom.plus(FleetAuthority.CLOCK_MARGIN));
   }
 
   private List<Finding> joinTokens(JoinTokens tokens) {

@@ -116,17 +116,17 @@ public final class MemberProblems {
    * The problem of the fleet's backup. One from the future was made under a wrong clock.
    *
    * @param backups the last of each machine
-   * @param founded from when a fleet without a backup counts; empty if that event is sealed
+   * @param founded from when a fleet without a backup counts
    * @param maxAge zero if no backup is expected
    */
   public static Optional<Finding> backup(
-      List<Instant> backups, Optional<Instant> founded, Duration maxAge, Instant now) {
+      List<Instant> backups, Instant founded, Duration maxAge, Instant now) {
     Optional<Instant> last =
         backups.stream()
             .filter(time -> time.isBefore(now.plus(Duration.ofDays(1))))
             .max(Comparator.naturalOrder());
-    Optional<Instant> due = last.or(() -> founded).map(time -> time.plus(maxAge));
-    if (maxAge.isZero() || due.filter(now::isBefore).isPresent()) {
+    Instant due = last.orElse(founded).plus(maxAge);
+    if (maxAge.isZero() || now.isBefore(due)) {
       return Optional.empty();
     }
     return Optional.of(

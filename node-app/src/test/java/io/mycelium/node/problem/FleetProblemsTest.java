@@ -94,31 +94,12 @@ final class FleetProblemsTest {
 
   @Test
   void backup_isDueAWeekAfterTheLastOne_orAfterTheFounding() {
-    assertThat(MemberProblems.backup(List.of(), Optional.of(days(-6)), WEEK, NOW)).isEmpty();
-    assertThat(start(MemberProblems.backup(List.of(), Optional.of(days(-9)), WEEK, NOW)))
-        .contains(days(-2));
-    assertThat(
-            MemberProblems.backup(List.of(days(-20), days(-1)), Optional.of(days(-90)), WEEK, NOW))
-        .isEmpty();
-    assertThat(
-            start(
-                MemberProblems.backup(
-                    List.of(days(-8), days(900)), Optional.of(days(-90)), WEEK, NOW)))
+    assertThat(MemberProblems.backup(List.of(), days(-6), WEEK, NOW)).isEmpty();
+    assertThat(start(MemberProblems.backup(List.of(), days(-9), WEEK, NOW))).contains(days(-2));
+    assertThat(MemberProblems.backup(List.of(days(-20), days(-1)), days(-90), WEEK, NOW)).isEmpty();
+    assertThat(start(MemberProblems.backup(List.of(days(-8), days(900)), days(-90), WEEK, NOW)))
         .contains(days(-1));
-    assertThat(MemberProblems.backup(List.of(), Optional.of(days(-9)), Duration.ZERO, NOW))
-        .isEmpty();
-  }
-
-  @Test
-  void backup_isStillDue_afterTheFoundingIsSealed() {
-    Optional<Instant> sealed = Optional.empty();
-
-    assertThat(start(MemberProblems.backup(List.of(days(-8)), sealed, WEEK, NOW)))
-        .contains(days(-1));
-    assertThat(MemberProblems.backup(List.of(days(-1)), sealed, WEEK, NOW)).isEmpty();
-    assertThat(MemberProblems.backup(List.of(), sealed, WEEK, NOW))
-        .map(each -> each.problem().says())
-        .contains("no backup is recorded");
+    assertThat(MemberProblems.backup(List.of(), days(-9), Duration.ZERO, NOW)).isEmpty();
   }
 
   private static Optional<Finding> token(String name, long made, long ends) {

@@ -80,7 +80,8 @@ final class RunnerMessages {
   private static AttemptSpec.@Nullable Adoption adoption(RunnerCommand.Start start) {
     AdoptionTerms terms = start.adoption();
     if (terms == null) {
-      return start.batch() || start.offlineMs() > 0 ? null : AttemptSpec.Adoption.NEVER;
+      boolean outlivesLease = start.offlineMs() > 0 || start.continueMs() > 0;
+      return start.batch() || outlivesLease ? null : AttemptSpec.Adoption.NEVER;
     }
     return new AttemptSpec.Adoption(
         terms.resume() != null, Duration.ofMillis(start.continueMs()), terms.lostAfter());

@@ -85,9 +85,9 @@ public final class EntityChecks {
   private static final Duration STORES_EVERY = Duration.ofMinutes(1);
 
   /** No key follows this one, so the page after it is empty. */
-  private static final Duration ROLES_EVERY = Duration.ofSeconds(15);
-
   private static final String LAST_KEY = "\uffff".repeat(KeyValueStore.MAX_KEY_LENGTH);
+
+  private static final Duration ROLES_EVERY = Duration.ofSeconds(15);
 
   private final Sources parts;
   private final EntityClient asking;
