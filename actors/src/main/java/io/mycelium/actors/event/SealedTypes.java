@@ -36,7 +36,7 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
       MapperConfig<?> config, Annotated annotated) {
     return isOurs(annotated)
         ? JsonTypeInfo.Value.construct(
-            JsonTypeInfo.Id.NAME, JsonTypeInfo.As.PROPERTY, TYPE_FIELD, null, false, true)
+            JsonTypeInfo.Id.NAME, JsonTypeInfo.As.PROPERTY, TYPE_FIELD, null, false, true, null)
         : null;
   }
 
