@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.TaskReply.Description;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a task's status, and why it does not run. */
-final class TaskDescriptions {
+public final class TaskDescriptions {
   /** The most nodes that a description explains. */
   static final int MAX_NODES = 100;
 
@@ -46,19 +47,42 @@ final class TaskDescriptions {
                   List.of(),
                   null)
               .with(current, memory.status(), past.facts(), memory.health());
-      case TaskState.Ended ended ->
-          new Description(
-                  task,
-                  ended.order().body(),
-                  phase(state, memory),
-                  ended.attempt(),
-                  null,
-                  ended.reason(),
-                  ended.outcome() == TaskState.Outcome.SUCCEEDED ? 1 : memory.fraction(),
-                  List.of(),
-                  ended.result())
-              .with(ended, "", past.facts());
+      case TaskState.Ended ended -> ended(ended, memory, past);
     };
+  }
+
+  private static Description ended(TaskState.Ended ended, AttemptProgress memory, TaskPast past) {
+    return new Description(
+            ended.order().task(),
+            ended.order().body(),
+            phase(ended, memory),
+            ended.attempt(),
+            null,
+            ended.reason(),
+            ended.outcome() == TaskState.Outcome.SUCCEEDED ? 1 : memory.fraction(),
+            List.of(),
+            ended.result())
+        .with(ended, "", past.facts());
+  }
+
+  /**
+   * What the entity with these events would answer, if its task has succeeded. Empty for an
+   * erasable task, since only its entity has the key.
+   */
+  public static Optional<Description> succeeded(List<Envelope> events) {
+    TaskState state = new TaskState.Absent();
+    TaskPast past = new TaskPast();
+    for (Envelope envelope : events) {
+      TaskEvent event = TaskActor.EVENTS.decode(envelope.payload());
+      if (event instanceof TaskEvent.Submitted first && first.encryption() != null) {
+        return Optional.empty();
+      }
+      state = state.after(event);
+      past.applied(envelope, state);
+    }
+    return state instanceof TaskState.Ended end && end.outcome() == TaskState.Outcome.SUCCEEDED
+        ? Optional.of(ended(end, new AttemptProgress(0, 0), past))
+        : Optional.empty();
   }
 
   static TaskReply accepted(TaskId task, TaskState state, AttemptProgress memory) {

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.agent.file.FileGroups;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
@@ -17,8 +19,10 @@ import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobResultsApi.JobResultFacts;
 import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.api.task.BatchedItems;
+import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.node.api.task.TaskListing;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +31,9 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the tasks and small output files of a job's items for one answer. Calls block. */
-public record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
+public record JobResults(
+    JobQueries jobs, StoredTasks stored, FleetQueries tasks, FileGroups files) {
+  private static final int READ_AT_ONCE = 50;
   private static final int ASKED_AT_ONCE = 8;
 
   /** An answer ends once it exceeds this size, which also limits the files of one item. */
@@ -47,17 +53,13 @@ public record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) 
     List<Found> found = new ArrayList<>();
     Iterator<List<Integer>> rest =
         items(numbers, job.plan().items()).stream()
-            .gather(Gatherers.windowFixed(ASKED_AT_ONCE))
+            .gather(Gatherers.windowFixed(READ_AT_ONCE))
             .iterator();
     for (long bytes = 0; bytes < ANSWER_BYTES && rest.hasNext(); ) {
-      for (Found next :
-          rest.next().stream()
-              .gather(
-                  Gatherers.mapConcurrent(
-                      ASKED_AT_ONCE,
-                      item ->
-                          found(item, describe(name, job, item, batched, reader), withContents)))
-              .toList()) {
+      List<Integer> items = rest.next();
+      Map<Integer, Resource> described = describe(name, job, items, batched, reader);
+      for (int item : items) {
+        Found next = found(item, Optional.ofNullable(described.get(item)), withContents);
         if (bytes < ANSWER_BYTES) {
           found.add(next);
           bytes += next.bytes();
@@ -82,17 +84,36 @@ public record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) 
             .toList());
   }
 
-  private Optional<Resource> describe(
-      JobName name, JobState job, int item, BatchedItems batched, PlainItems reader) {
-    return job.statusOf(item) == JobState.Status.SUCCEEDED
-        ? batched
-            .succeeded(name, job.plan(), item)
-            .map(TaskListing::ofItem)
-            .or(
-                () ->
-                    tasks.describe(
-                        ResourceKind.TASKS, jobs.itemTasks().of(name, job, item, reader).value()))
-        : Optional.empty();
+  /**
+   * The tasks of the items that have succeeded. Starting an entity costs more than a short item.
+   */
+  private Map<Integer, Resource> describe(
+      JobName name, JobState job, List<Integer> items, BatchedItems batched, PlainItems reader) {
+    Map<Integer, TaskId> ids = new HashMap<>();
+    items.stream()
+        .filter(item -> job.statusOf(item) == JobState.Status.SUCCEEDED)
+        .forEach(item -> ids.put(item, jobs.itemTasks().of(name, job, item, reader)));
+    Map<TaskId, TaskReply.Description> read = stored.succeeded(ids.values());
+    Map<Integer, Resource> described = new HashMap<>();
+    List<Map.Entry<Integer, TaskId>> others = new ArrayList<>();
+    ids.forEach(
+        (item, id) ->
+            Optional.ofNullable(read.get(id))
+                .or(() -> batched.succeeded(name, job.plan(), item))
+                .ifPresentOrElse(
+                    task -> described.put(item, TaskListing.ofItem(task)),
+                    () -> others.add(Map.entry(item, id))));
+    others.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                ASKED_AT_ONCE,
+                other ->
+                    tasks
+                        .describe(ResourceKind.TASKS, other.getValue().value())
+                        .map(task -> Map.entry(other.getKey(), task))))
+        .flatMap(Optional::stream)
+        .forEach(task -> described.put(task.getKey(), task.getValue()));
+    return described;
   }
 
   private static Found found(int item, Optional<Resource> described, boolean withContents) {

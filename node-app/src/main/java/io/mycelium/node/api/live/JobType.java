@@ -20,6 +20,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.job.JobOrders;
 import io.mycelium.node.api.job.JobQueries;
 import io.mycelium.node.api.job.JobResults;
+import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.node.api.usage.Usages;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
@@ -62,7 +63,10 @@ final class JobType implements ResourceType {
     JobOrders jobs = ports.jobs().jobs();
     JobResults results =
         new JobResults(
-            jobs.jobs(), ports.fleet().queries(), new FileGroups(jobs.admission().files().peers()));
+            jobs.jobs(),
+            new StoredTasks(ports.context().journal()),
+            ports.fleet().queries(),
+            new FileGroups(jobs.admission().files().peers()));
     Usages usages = new Usages(ports.context().journal());
     return List.of(
         Route.of(UsageApi.GET_JOB_USAGE, request -> jobs.jobs().usage(name(request), usages)),

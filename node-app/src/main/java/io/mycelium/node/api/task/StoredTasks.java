@@ -4,6 +4,8 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskDescriptions;
+import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.entity.EntityClient;
@@ -36,9 +38,7 @@ public record StoredTasks(JournalReader journal) {
     Map<String, TaskId> asked = new LinkedHashMap<>();
     tasks.forEach(task -> asked.put(entityOf(task), task));
     Map<TaskId, Optional<StoredTask>> found = new HashMap<>();
-    EntityClient.reading(() -> journal.eventsOfAll(List.copyOf(asked.keySet()))).stream()
-        .map(StoredRow::envelope)
-        .collect(Collectors.groupingBy(Envelope::persistenceId))
+    eventsOf(List.copyOf(asked.keySet()))
         .forEach(
             (entity, events) ->
                 StoredTask.of(events)
@@ -49,6 +49,21 @@ public record StoredTasks(JournalReader journal) {
           .forEach(entity -> found.put(asked.get(entity), Optional.empty()));
     }
     return found;
+  }
+
+  /** The descriptions of those among these tasks that {@link TaskDescriptions#succeeded} has. */
+  public Map<TaskId, TaskReply.Description> succeeded(Collection<TaskId> tasks) {
+    return tasks.isEmpty()
+        ? Map.of()
+        : eventsOf(tasks.stream().map(StoredTasks::entityOf).distinct().toList()).values().stream()
+            .flatMap(events -> TaskDescriptions.succeeded(events).stream())
+            .collect(Collectors.toMap(TaskReply.Description::task, task -> task));
+  }
+
+  private Map<String, List<Envelope>> eventsOf(List<String> entities) {
+    return EntityClient.reading(() -> journal.eventsOfAll(entities)).stream()
+        .map(StoredRow::envelope)
+        .collect(Collectors.groupingBy(Envelope::persistenceId));
   }
 
   public boolean isArchived(TaskId task) {

@@ -92,7 +92,7 @@ public record TaskListing(EntityClient asking, TaskBoard board) implements Listi
         .map(task -> task.body().work().input());
   }
 
-  /** The view of an item of a batch. */
+  /** The view of an item that has no node now. */
   public static Resource ofItem(TaskReply.Description item) {
     return withPast(item).orElseGet(() -> TaskView.of(item, ""));
   }
