@@ -17,6 +17,8 @@ public record AttemptUsage(
     boolean processorSampled,
     boolean memorySampled,
     boolean adopted) {
+  private static final long SHORT_MS = 100;
+
   /** Drops the impossible figures of a faulty node. */
   public AttemptUsage {
     durationMs = atLeast(0, durationMs);
@@ -24,6 +26,11 @@ public record AttemptUsage(
     peakMemoryBytes = atLeast(1, peakMemoryBytes);
     processorSampled &= processorMs != null;
     memorySampled &= peakMemoryBytes != null;
+  }
+
+  /** Whether a program has run for less than 0.1 s; false if it was not measured. */
+  public static boolean isShort(@Nullable AttemptUsage usage) {
+    return usage != null && usage.durationMs() != null && usage.durationMs() < SHORT_MS;
   }
 
   private static @Nullable Long atLeast(long least, @Nullable Long figure) {

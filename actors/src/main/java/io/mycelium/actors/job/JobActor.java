@@ -35,6 +35,7 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
   private final JobName name;
   private final JobPorts ports;
   private final JobTasks tasks;
+  private final ItemPace pace = new ItemPace();
   private final ActorRef<JobCommand> self;
 
   /** Whether a {@code Wake} of the entity to itself is on its way; launches set it too. */
@@ -107,10 +108,13 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
         yield Decision.reply(replyTo::tell, described(state));
       }
       case JobCommand.FromTask(var reply) -> {
+        if (reply instanceof TaskReply.Description task) {
+          pace.saw(task, ports.clock().millis());
+        }
         tasks.answered(state, reply);
         yield Decision.none();
       }
-      case JobCommand.Wake() -> store(collect(state));
+      case JobCommand.Wake() -> wakeUp(state);
       case JobCommand.Tick() -> tick(state);
       case JobCommand.Stop() -> stop(state);
     };
@@ -135,6 +139,17 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
     return store(resized(state, collect(state)));
   }
 
+  /** Short items widen a job at once, while only a tick narrows it. */
+  private Decision<JobEvent, JobState> wakeUp(JobState state) {
+    List<JobEvent> ends = collect(state);
+    boolean widens = !ends.isEmpty() && state.parallel() < ItemPace.SHORT_WIDTH && isQuick();
+    return store(widens ? resized(state, ends) : ends);
+  }
+
+  private boolean isQuick() {
+    return pace.isQuick(ports.clock().millis());
+  }
+
   private List<JobEvent> collect(JobState state) {
     waking.set(false);
     tasks.advance(state);
@@ -147,7 +162,8 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
     for (JobEvent event : events) {
       next = next.after(event);
     }
-    return Stream.concat(events.stream(), JobDecisions.resize(next, ports.places()).stream())
+    return Stream.concat(
+            events.stream(), JobDecisions.resize(next, ports.places(), isQuick()).stream())
         .toList();
   }
 

@@ -1,7 +1,6 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.placement.Processors;
 import io.mycelium.actors.task.body.NetworkTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,12 +93,15 @@ final class JobDecisions {
     return state.after(ended).isOpen() ? List.of(ended) : List.of(ended, new JobEvent.Ended());
   }
 
-  /** Fits a running job that names no number to the tasks that the fleet can run at once. */
-  static List<JobEvent> resize(JobState state, ToLongFunction<NetworkTask> places) {
+  /**
+   * Fits a running job that names no number to the fleet's processors, and to its {@link ItemPace}.
+   */
+  static List<JobEvent> resize(
+      JobState state, ToLongFunction<NetworkTask> places, boolean isQuick) {
     if (!state.isOpen() || state.cancelledBy() != null || !state.plan().followsFleet()) {
       return List.of();
     }
-    long wanted = Processors.ITEMS_EACH * places.applyAsLong(state.plan().template());
+    long wanted = ItemPace.width(places.applyAsLong(state.plan().template()), isQuick);
     int width =
         Math.clamp(Math.min(wanted, state.plan().items()), state.plan().minWidth(), MAX_WIDTH);
     return width == state.parallel() ? List.of() : List.of(new JobEvent.Resized(width));

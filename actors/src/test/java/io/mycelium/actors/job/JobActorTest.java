@@ -13,9 +13,11 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,7 @@ final class JobActorTest {
                         return answer;
                       },
                   _ -> places,
-                  InstantSource.system(),
+                  InstantSource.fixed(Instant.parse("2027-01-01T00:00:00Z")),
                   Duration.ofDays(1)),
               ACTORS.<ClusterSharding.ShardCommand>createTestProbe().ref()));
 
@@ -101,6 +103,19 @@ final class JobActorTest {
     kit.restart();
 
     assertThat(launched).containsExactly(0, 1, 2, 1, 2);
+  }
+
+  @Test
+  void shortItems_widenTheJob_withoutATick() {
+    kit.<JobReply>runCommand(to -> new JobCommand.Submit(Jobs.plan(999, 0), Jobs.ADA, to));
+    kit.runCommand(new JobCommand.Wake());
+
+    for (int item = 0; item < 16; item++) {
+      assertThat(described().state().parallel()).isEqualTo(16);
+      var _ = after(new JobCommand.FromTask(Jobs.ended(NAME.task(item), Work.MAX_TIME_LIMIT, 5)));
+    }
+
+    assertThat(described().state().items().open()).hasSize(128);
   }
 
   @Test

@@ -131,13 +131,23 @@ final class JobDecisionsTest {
     JobState cancelled = Jobs.submitted(99, 0).after(new JobEvent.CancelRequested(Jobs.ADA));
 
     assertThat(List.of(JobState.EMPTY, Jobs.submitted(99, 16), Jobs.submitted(9, 0), cancelled))
-        .allMatch(job -> JobDecisions.resize(job, _ -> 50).isEmpty());
+        .allMatch(job -> JobDecisions.resize(job, _ -> 50, true).isEmpty());
+  }
+
+  @Test
+  void resize_widensASmallFleetsJob_onlyWhileItsItemsAreShort() {
+    JobState job = Jobs.submitted(999, 0);
+    JobState wide = after(job, JobDecisions.resize(job, _ -> 2, true));
+
+    assertThat(wide.items().open()).hasSize(128);
+    assertThat(JobDecisions.resize(wide, _ -> 2, false)).containsExactly(new JobEvent.Resized(16));
+    assertThat(JobDecisions.resize(wide, _ -> 99, true)).containsExactly(new JobEvent.Resized(198));
   }
 
   @Test
   void widestJob_hasTheNewVersion_andRecordsItsFailuresInParts() {
     JobState job = Jobs.submitted(100_000, 0);
-    job = after(job, JobDecisions.resize(job, _ -> 1_000_000));
+    job = after(job, JobDecisions.resize(job, _ -> 1_000_000, false));
     Launch failed = Launch.failed("no");
     Map<Integer, Launch> ends =
         job.items().open().stream().collect(Collectors.toMap(item -> item, _ -> failed));

@@ -90,7 +90,7 @@ final class EachOptions {
       description =
           "The maximum number of the job's tasks that run at a time (default: two for each of the fleet's processors, and at least "
               + JobsApi.DEFAULT_PARALLEL
-              + ").")
+              + "; more while they are short).")
   private @Nullable Integer parallel;
 
   /**

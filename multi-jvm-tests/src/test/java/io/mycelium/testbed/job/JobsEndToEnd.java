@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
@@ -158,6 +159,27 @@ final class JobsEndToEnd {
         .hasSize(19);
     assertThatThrownBy(() -> client().jobs().results("sizes", List.of(21), true, answers::add))
         .hasMessageContaining("items has '21'; give numbers from 1 to 20");
+  }
+
+  @Test
+  void shortItems_keepTheirOwnOutputs_andTheirResultsAreTheirTasks() throws IOException {
+    Path in = Files.createDirectory(work.resolve("short"));
+    List<Integer> numbers = IntStream.rangeClosed(1, 150).boxed().toList();
+    for (int number : numbers) {
+      Files.writeString(in.resolve("f" + number), "item " + number);
+    }
+
+    done("run nap main --each WORK/short/* --job short --parallel 128 --output-dir WORK/shorts");
+
+    numbers.forEach(
+        n -> assertThat(work.resolve("shorts/f" + n + "/copy")).hasContent("item " + n));
+    List<JobResultsApi.JobResultFacts> results = new ArrayList<>();
+    client().jobs().results("short", numbers, false, results::addAll);
+    assertThat(results).hasSameSizeAs(numbers);
+    for (JobResultsApi.JobResultFacts result : results) {
+      TaskId task = new TaskId("job.short." + result.number());
+      assertThat(result.task()).isEqualTo(client().task(task).orElseThrow().json());
+    }
   }
 
   @Test

@@ -78,12 +78,18 @@ public final class AttemptStore {
   private final Path root;
   private final FileStore files;
   private final InputCopies copies;
+  private final ItemGroups groups;
 
   /** Gives attempts their folders below {@code root}. */
   public AttemptStore(Path root, FileStore files, InputCopies copies) {
     this.root = root;
     this.files = files;
     this.copies = copies;
+    this.groups = new ItemGroups(files, ItemGroups.MAX_WAIT);
+  }
+
+  ItemGroups groups() {
+    return groups;
   }
 
   /**

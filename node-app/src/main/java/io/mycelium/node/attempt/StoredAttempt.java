@@ -10,6 +10,7 @@ import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskOutcome;
@@ -27,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +111,9 @@ final class StoredAttempt implements RunningTask {
    * @param cleared completes when no program of an earlier attempt is in the way
    */
   void start(SlotTasks slot, CompletableFuture<Void> cleared) {
+    if (spec.options().sharesSandbox()) {
+      store.groups().follow(spec, this);
+    }
     var _ =
         cleared
             .thenCompose(_ -> stage())
@@ -228,11 +233,11 @@ final class StoredAttempt implements RunningTask {
     try {
       if (how instanceof TaskOutcome.Succeeded) {
         interruptibly(() -> store.confirm(linked, folders, spec.listener()::progress));
-        collect(outputs, true);
+        collect(outputs, end);
       } else if (how instanceof TaskOutcome.Failed(String reason) && !spec.options().erasable()) {
         // No event names the outputs of an attempt that is retried, so an erasure would miss them.
         boolean isAdded = addToOutputs(stdout, reason);
-        collect(outputs, false);
+        collect(outputs, end);
         isOutput = isAdded;
       }
     } catch (RuntimeException e) {
@@ -289,6 +294,11 @@ final class StoredAttempt implements RunningTask {
   }
 
   @Override
+  public boolean hasStarted() {
+    return running().map(RunningTask::hasStarted).orElse(false);
+  }
+
+  @Override
   public long awaitedBytes() {
     return running().map(RunningTask::awaitedBytes).orElse(0L);
   }
@@ -307,7 +317,7 @@ final class StoredAttempt implements RunningTask {
         () -> StdoutExcerpt.keep(stdout, isOutput, log), Thread::startVirtualThread);
   }
 
-  private void collect(List<TaskFile> outputs, boolean wait) {
+  private void collect(List<TaskFile> outputs, AttemptResult end) {
     if (inputs == Inputs.NAMED) {
       outputs.addAll(AttemptStore.namedIn(folders));
       return;
@@ -315,10 +325,15 @@ final class StoredAttempt implements RunningTask {
     SortedMap<String, Path> found =
         running instanceof BatchAttempt batch ? batch.outputs() : AttemptStore.outputsIn(folders);
     BooleanSupplier mayMove = () -> running().map(RunningTask::hasClosedOutputs).orElse(false);
+    boolean hasSucceeded = end.outcome() instanceof TaskOutcome.Succeeded;
+    boolean joinsGroup =
+        hasSucceeded && spec.options().sharesSandbox() && AttemptUsage.isShort(end.usage());
+    Supplier<List<TaskFile>> alone =
+        () -> store.collect(spec.task(), found, hasSucceeded, mayMove, spec.listener()::progress);
     interruptibly(
         () ->
             outputs.addAll(
-                store.collect(spec.task(), found, wait, mayMove, spec.listener()::progress)));
+                joinsGroup ? store.groups().store(spec, found).orElseGet(alone) : alone.get()));
   }
 
   /** Whether a failed program has printed something, and has not filled the disk with that. */
@@ -341,6 +356,9 @@ final class StoredAttempt implements RunningTask {
   }
 
   private CompletableFuture<Optional<TaskFile>> keepLogSoon(CompletableFuture<Void> after) {
+    if (after.isDone() && log.isEmpty() && !spec.resumes()) {
+      return CompletableFuture.completedFuture(keepLog());
+    }
     return after
         .handleAsync((_, _) -> keepLog(), Thread::startVirtualThread)
         .completeOnTimeout(Optional.empty(), LOG_LIMIT.toMillis(), TimeUnit.MILLISECONDS);

@@ -115,6 +115,11 @@ record RuntimeTasks(
     }
 
     @Override
+    public boolean hasStarted() {
+      return running.hasStarted();
+    }
+
+    @Override
     public long awaitedBytes() {
       return running.awaitedBytes();
     }
