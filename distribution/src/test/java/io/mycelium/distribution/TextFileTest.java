@@ -54,4 +54,10 @@ final class TextFileTest {
     assertThatThrownBy(() -> TextFile.read(file))
         .hasMessage("line 2 of %s is not valid UTF-8; save the file as UTF-8", file);
   }
+
+  @Test
+  void read_ofAnEndlessFile_stopsAtTheLimit() {
+    assertThatThrownBy(() -> TextFile.read(Path.of("/dev/zero")))
+        .hasMessageContaining("/dev/zero has more than 16777216 bytes");
+  }
 }

@@ -25,6 +25,9 @@ record SheetText(byte[] bytes, int start, Charset charset) {
   private static final String MARK = Character.toString(0xfeff);
   private static final String REMEDY = "save the sheet as CSV in UTF-8";
 
+  /** More than a spreadsheet has rows, since it may save all its empty ones. */
+  private static final int MAX_LINES = 1_500_000;
+
   /** The first bytes of ZIP (.xlsx, .ods), of .xls and of gzip. */
   private static final List<String> PACKED = List.of("504b0304", "d0cf11e0", "1f8b");
 
@@ -87,6 +90,12 @@ record SheetText(byte[] bytes, int start, Charset charset) {
         }
         line += next == '\r' || (next == '\n' && last != '\r') ? 1 : 0;
         last = next;
+      }
+      if (line > MAX_LINES) {
+        throw Line.refusal(
+            MAX_LINES + 1,
+            "the limits are %d rows, and %d lines with the empty ones; split the sheet"
+                .formatted(Sheet.MAX_ROWS, MAX_LINES));
       }
     } while (result.isOverflow());
     if (result.isError()) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -213,6 +214,9 @@ class SheetTest {
         Arguments.of("[A]\nsample,fq\na,x\n[B]\nsample,n\na,1", "line 5: the sections 'A', 'B'"),
         Arguments.of("[A]\nsample,fq\na,x\n[a]\nsample,fq\nb,y", "line 5: the section 'a' is"),
         Arguments.of("[A]\nsample,fq\na,x\n[B]\n\"\n[C]\nsample,fq", "line 5: a quote is never"),
+        Arguments.of(
+            Named.of("2,000,000 lines", "[A]\n" + ",\n".repeat(2_000_000)),
+            "line 1500001: the limits are 200000 rows"),
         Arguments.of("[A]\n".repeat(101), "line 101: the sheet has more than 100 sections"),
         Arguments.of(",sample,fq\n0,a,x", "line 2: cell 1, '0', has no column"),
         Arguments.of("sample,fq\na,x\nb,\"y\nc,z\n", "line 3: a quote is never closed"),

@@ -1,10 +1,11 @@
 package io.mycelium.cli.bundle;
 
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.Counts;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Spelling;
-import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -15,11 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
-import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -30,8 +28,9 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
-import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
@@ -82,22 +81,29 @@ public record YamlField(Path file, String name, int line, Node value) {
 
   /** The documents of a text that are not empty. */
   public static List<YamlField> documents(Path file, String text) {
+    return documents(file, text, Counts.of(Object.class));
+  }
+
+  /** The same for a text whose entries must first pass these counts. */
+  public static List<YamlField> documents(Path file, String text, Counts counts) {
+    LoaderOptions options = new LoaderOptions();
+    options.setCodePointLimit(Integer.MAX_VALUE);
+    options.setMaxAliasesForCollections(MAX_ALIASES);
+    StreamReader reader = new StreamReader(text);
     try {
-      LoaderOptions options = new LoaderOptions();
-      options.setCodePointLimit(Integer.MAX_VALUE);
-      options.setMaxAliasesForCollections(MAX_ALIASES);
-      DumperOptions writing = new DumperOptions();
-      Yaml yaml =
-          new Yaml(
-              new SafeConstructor(options),
-              new Representer(writing),
-              writing,
-              options,
-              new NoGuesses());
-      return StreamSupport.stream(yaml.composeAll(new StringReader(text)).spliterator(), false)
-          .map(root -> new YamlField(file, "", root.getStartMark().getLine() + 1, root))
-          .filter(document -> !document.isNull())
-          .toList();
+      YamlLimits.check(text, options, counts);
+      Composer composer = new Composer(new ParserImpl(reader, options), new NoGuesses(), options);
+      List<YamlField> documents = new ArrayList<>();
+      while (composer.checkNode()) {
+        Node root = composer.getNode();
+        documents.add(new YamlField(file, "", root.getStartMark().getLine() + 1, root));
+        if (documents.getLast().isNull()) {
+          documents.removeLast();
+        }
+      }
+      return documents;
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException("%s, %s".formatted(file, e.getMessage()), e);
     } catch (MarkedYAMLException e) {
       Mark begun = e.getContextMark();
       int line = e.getProblemMark().getLine() + 1;
@@ -116,7 +122,10 @@ public record YamlField(Path file, String name, int line, Node value) {
       throw new RefusedException(
           "%s, line %d: remove the character U+%04X".formatted(file, line, e.getCodePoint()), e);
     } catch (YAMLException e) {
-      throw new RefusedException("%s: %s".formatted(file, e.getMessage()), e);
+      throw new RefusedException(
+          "%s, near line %d: %s; write some values out"
+              .formatted(file, reader.getLine() + 1, e.getMessage()),
+          e);
     }
   }
 
@@ -211,7 +220,7 @@ public record YamlField(Path file, String name, int line, Node value) {
   }
 
   /** Makes a value, and reports its refusal as an error of this field. */
-  <T> T checked(Supplier<T> value) {
+  public <T> T checked(Supplier<T> value) {
     try {
       return value.get();
     } catch (IllegalArgumentException | VerificationException e) {

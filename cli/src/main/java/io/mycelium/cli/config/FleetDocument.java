@@ -10,11 +10,9 @@ import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFile.WebhookEntry;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param places the field of each entry, by its section and name
  * @param warnings about values of inputs that stay strings
  */
-record FleetDocument(FleetFile file, Map<List<String>, YamlField> places, Set<String> warnings) {
+record FleetDocument(FleetFile file, Map<List<String>, YamlField> places, List<String> warnings) {
   private static final String SETTINGS = "settings";
 
   static FleetDocument of(List<YamlField> documents) {
     ObjectNode all = Json.MAPPER.createObjectNode();
     Map<List<String>, YamlField> places = new HashMap<>();
-    Set<String> warnings = new LinkedHashSet<>();
+    YamlRecords reader = new YamlRecords(FleetFile.class);
     for (YamlField document : documents) {
-      JsonNode json = YamlRecords.read(document, FleetFile.class, warnings::add);
+      JsonNode json = reader.read(document);
       document
           .fields()
           .forEach(
@@ -57,7 +55,7 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places, Set<St
                                 .setAll((ObjectNode) json.path(section).path(name));
                           }));
     }
-    return new FleetDocument(Records.read(all, FleetFile.class), places, warnings);
+    return new FleetDocument(Records.read(all, FleetFile.class), places, reader.warnings());
   }
 
   private static void place(

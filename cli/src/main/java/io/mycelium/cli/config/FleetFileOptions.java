@@ -5,9 +5,12 @@ import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
+import io.mycelium.fleet.api.Counts;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.ConfigClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Repeats;
+import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFileApi;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.io.IOException;
@@ -37,11 +40,13 @@ final class FleetFileOptions {
   }
 
   FleetDocument read() {
-    return FleetDocument.of(files.stream().flatMap(file -> documents(file).stream()).toList())
+    Counts counts = Counts.of(FleetFile.class);
+    return FleetDocument.of(
+            files.stream().flatMap(file -> documents(file, counts).stream()).toList())
         .withUrls(System::getenv);
   }
 
-  private static List<YamlField> documents(Path file) {
+  private static List<YamlField> documents(Path file, Counts counts) {
     boolean isInput = file.toString().equals("-");
     Path shown = isInput ? Path.of("standard input") : file;
     try (InputStream in = isInput ? System.in : Files.newInputStream(file)) {
@@ -51,7 +56,7 @@ final class FleetFileOptions {
             "%s has more than %d bytes, which is the limit; apply it in parts, without --prune"
                 .formatted(shown, FleetFileApi.MAX_BYTES));
       }
-      List<YamlField> documents = YamlField.documents(shown, TextFile.decode(bytes, shown));
+      List<YamlField> documents = YamlField.documents(shown, TextFile.decode(bytes, shown), counts);
       // The first command of a pipe may have failed, and --prune would then remove everything.
       if (documents.isEmpty()) {
         throw new RefusedException(
@@ -67,10 +72,10 @@ final class FleetFileOptions {
   List<FleetChangeFacts> checked(FleetDocument document, ConfigClient fleet) {
     List<FleetChangeFacts> changes = fleet.diff(document.file(), prune);
     List<String> refusals =
-        changes.stream()
-            .filter(change -> change.action().equals("refuse"))
-            .map(document::refusal)
-            .toList();
+        Repeats.once(
+            changes.stream().filter(change -> change.action().equals("refuse")).toList(),
+            change -> change.details().toString(),
+            document::refusal);
     if (!refusals.isEmpty()) {
       throw new RefusedException("nothing was changed:\n" + String.join("\n", refusals));
     }

@@ -8,17 +8,20 @@ import io.mycelium.cli.bundle.YamlField;
 import io.mycelium.distribution.bundle.WrittenJson;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Counts;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.operator.Repeats;
+import io.mycelium.fleet.routes.FleetFileApi;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
@@ -33,50 +37,74 @@ import org.yaml.snakeyaml.representer.Representer;
 /** Reads YAML as the JSON of API records, and writes it. A field's type decides what is a text. */
 final class YamlRecords {
   private static final int MAX_DEPTH = 24;
-  private static final int MAX_VALUES = 1_000_000;
   private static final String INTEGER = "[-+]?\\d+";
   private static final Map<Tag, String> TAGS =
       Map.of(Tag.INT, "!!int", Tag.FLOAT, "!!float", Tag.NULL, "!!null");
   private static final Pattern LITERAL =
       Pattern.compile("true|false|null|-?(0|[1-9]\\d{0,900})(\\.(0|\\d{0,20}[1-9]))?");
 
-  private final Consumer<String> warnings;
-  private int values;
+  private final Set<Warning> warnings = new LinkedHashSet<>();
+  private final Class<?> documentType;
+  private final Counts top;
+  private long characters;
 
-  private YamlRecords(Consumer<String> warnings) {
-    this.warnings = warnings;
+  private record Warning(String message, String located) {}
+
+  /** A reader of documents of this type, whose limits hold for all of them together. */
+  YamlRecords(Class<?> type) {
+    this.documentType = type;
+    this.top = Counts.of(type);
   }
 
-  /** The JSON for a type; refuses unknown, missing and mistyped fields with their lines. */
-  static JsonNode read(YamlField field, Class<?> type, Consumer<String> warnings) {
-    return new YamlRecords(warnings).value(field, type, 0);
+  /** The warnings about the values of inputs that stay strings. */
+  List<String> warnings() {
+    return Repeats.once(warnings, Warning::message, Warning::located);
   }
 
-  private JsonNode value(YamlField field, Type type, int depth) {
-    // Aliases can make a small file endless.
-    if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
+  /** The JSON of a document; refuses unknown, missing and mistyped fields with their lines. */
+  JsonNode read(YamlField document) {
+    return value(document, documentType, top, 0);
+  }
+
+  private JsonNode value(YamlField field, Type type, Counts counts, int depth) {
+    // Aliases can make a small file endless, so the values are counted again.
+    characters += field.value() instanceof ScalarNode text ? text.getValue().length() : 0;
+    if (depth > MAX_DEPTH) {
       throw field.refusal(
-          "the limits are %d levels and %d values; give a large input as a string"
-              .formatted(MAX_DEPTH, MAX_VALUES));
+          "the limit is %d levels; give a deep input as a string".formatted(MAX_DEPTH));
+    }
+    if (characters > FleetFileApi.MAX_BYTES) {
+      throw field.refusal(
+          "the values up to here have more than %d characters, which is the limit; apply them in parts, without --prune"
+              .formatted(FleetFileApi.MAX_BYTES));
     }
     Class<?> raw = raw(type);
     boolean free = raw == JsonNode.class;
     if (raw == Map.class || (free && field.value() instanceof MappingNode)) {
       ObjectNode map = Json.MAPPER.createObjectNode();
-      entries(field).forEach((key, each) -> map.set(key, element(each, type, depth)));
+      entries(field)
+          .forEach(
+              (key, each) -> map.set(key, element(each, type, counted(each, key, counts), depth)));
       return map;
     }
     if (raw == List.class || (free && field.value() instanceof SequenceNode)) {
       return Json.MAPPER
           .createArrayNode()
-          .addAll(field.items("[a, b]").stream().map(each -> element(each, type, depth)).toList());
+          .addAll(
+              field.items("[a, b]").stream()
+                  .map(each -> element(each, type, counted(each, "", counts), depth))
+                  .toList());
     }
-    return raw.isRecord() ? record(field, raw, depth) : scalar(field, raw);
+    return raw.isRecord() ? record(field, raw, counts, depth) : scalar(field, raw);
+  }
+
+  private static Counts counted(YamlField entry, String key, Counts counts) {
+    return entry.checked(() -> counts.add(key));
   }
 
   /** A value inside a map or list. Only inside free JSON does the spelling decide its type. */
-  private JsonNode element(YamlField field, Type container, int depth) {
-    JsonNode json = value(field, item(container), depth + 1);
+  private JsonNode element(YamlField field, Type container, Counts counts, int depth) {
+    JsonNode json = value(field, item(container), counts, depth + 1);
     if (raw(container) == JsonNode.class
         && json.isTextual()
         && !field.value().getTag().equals(Tag.STR)) {
@@ -85,8 +113,7 @@ final class YamlRecords {
           .map(
               typed ->
                   "%s stays a string; write %s, or '%s' for a string".formatted(text, typed, text))
-          .map(field::located)
-          .ifPresent(warnings);
+          .ifPresent(message -> warnings.add(new Warning(message, field.located(message))));
     }
     return json;
   }
@@ -107,7 +134,7 @@ final class YamlRecords {
     return field.isNull() ? Map.of() : field.fields();
   }
 
-  private JsonNode record(YamlField field, Class<?> type, int depth) {
+  private JsonNode record(YamlField field, Class<?> type, Counts counts, int depth) {
     List<Records.Member> members = Records.members(type);
     Map<String, YamlField> given =
         field.fields(members.stream().map(Records.Member::name).toList());
@@ -116,7 +143,13 @@ final class YamlRecords {
       YamlField each =
           member.field().required() ? field.required(member.name()) : given.get(member.name());
       if (each != null) {
-        json.set(member.name(), value(each, member.component().getGenericType(), depth + 1));
+        json.set(
+            member.name(),
+            value(
+                each,
+                member.component().getGenericType(),
+                counted(each, member.name(), counts),
+                depth + 1));
       }
     }
     YamlField component = given.get("component");
@@ -192,7 +225,7 @@ final class YamlRecords {
 
   private static String matching(YamlField field, String pattern, String expected) {
     if (!field.text().matches(pattern)) {
-      throw field.refusal("'%s' is not %s".formatted(field.text(), expected));
+      throw field.refusal("'%.80s' is not %s".formatted(field.text(), expected));
     }
     return field.text();
   }

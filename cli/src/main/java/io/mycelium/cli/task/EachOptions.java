@@ -22,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -263,20 +262,20 @@ final class EachOptions {
   }
 
   private static Items lines(String text, Path file, Function<String, byte[]> input) {
-    LongSummaryStatistics inputs =
-        items(text, file, input, _ -> {})
-            .mapToLong(item -> Objects.requireNonNull(item.input()).length)
-            .summaryStatistics();
-    if (inputs.getSum() > MAX_INPUTS_BYTES) {
-      throw new RefusedException(
-          "the inputs for %s have %d bytes in all, the limit is %d; give what they share with --file, or split the job"
-              .formatted(file, inputs.getSum(), MAX_INPUTS_BYTES));
-    }
-    long count = inputs.getCount();
+    long count = text.lines().filter(line -> !line.isBlank()).limit(MAX_ITEMS + 1).count();
     if (count == 0 || count > MAX_ITEMS) {
       throw new RefusedException(
-          "%s has %d lines that are not blank; give a file with 1 to %d"
-              .formatted(file, count, MAX_ITEMS));
+          "%s has %s lines that are not blank; give a file with 1 to %d"
+              .formatted(file, count == 0 ? "0" : "more than " + MAX_ITEMS, MAX_ITEMS));
+    }
+    AtomicInteger bytes = new AtomicInteger();
+    if (items(text, file, input, _ -> {})
+        .anyMatch(
+            item ->
+                bytes.addAndGet(Objects.requireNonNull(item.input()).length) > MAX_INPUTS_BYTES)) {
+      throw new RefusedException(
+          "the inputs for %s have more than %d bytes in all, which is the limit; give what they share with --file, or split the job"
+              .formatted(file, MAX_INPUTS_BYTES));
     }
     return new Items(new byte[0], List.of(), (_, status) -> items(text, file, input, status));
   }
@@ -288,9 +287,9 @@ final class EachOptions {
         .mapMulti(
             (line, items) -> {
               int number = read.incrementAndGet();
-              status.accept("Uploading line " + number);
               try {
                 if (!line.isBlank()) {
+                  status.accept("Uploading line " + number);
                   items.accept(JobItem.of("line-" + number, withinLimit(input.apply(line))));
                 }
               } catch (RefusedException e) {

@@ -1,6 +1,7 @@
 package io.mycelium.cli.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -193,5 +194,57 @@ final class FleetDocumentTest {
             Json.write(
                 read((entry + "{a: !!float 0.20, b: [!!null null, null, x]}").getBytes(UTF_8))))
         .contains(Json.write("{\"a\": !!float 0.20, \"b\": [!!null null, null, \"x\"]}"));
+  }
+
+  @Test
+  void read_beyondALimit_stopsThere_andNamesTheLine() {
+    // The parser would refuse this, if it got so far.
+    String unread = "\n\n  a: b\n\t";
+    Map.of(
+            "settings:\n  all:\n"
+                + lines(4_000, "    a:k%d: v")
+                + "  zone=z:\n"
+                + lines(900, "    a:k%d: v"),
+            "line 4100: 'settings' has more than 4096 entries, which is the limit",
+            "services:\n" + lines(200, "  a%d: {}") + "---\nservices:\n" + lines(200, "  b%d: {}"),
+            "line 260: 'services' has more than 256 entries",
+            "x-list:\n" + lines(60_000, "- %d"),
+            "line 50002: 'x-list' has more than 50000 entries",
+            RESIDENT + "    input: " + "[".repeat(5_000),
+            "line 6: it is nested more than 50 levels deep, which is the limit; give",
+            RESIDENT + "    input: " + "x".repeat(600_000),
+            "line 6: a word or a line of text has more than 524288 characters")
+        .forEach(
+            (text, error) ->
+                assertThatThrownBy(() -> read((text + unread).getBytes(UTF_8)))
+                    .hasMessageContaining(error));
+  }
+
+  @Test
+  void read_takesTheMostSettings_andCountsThoseOfAliases() throws IOException {
+    String most = "settings:\n  all: &a\n" + lines(4_096, "    a:k%d: v");
+    assertThat(read(most.getBytes(UTF_8)).settings().get("all")).hasSize(4_096);
+
+    assertThatThrownBy(() -> read((most + "  zone=z: *a").getBytes(UTF_8)))
+        .hasMessageContaining("more than 4096 entries");
+    String texts =
+        "x-a: &a %s\n%s    input: [%s]".formatted("x".repeat(99_999), RESIDENT, "*a,".repeat(999));
+    assertThatThrownBy(() -> read(texts.getBytes(UTF_8)))
+        .hasMessageContaining("more than 16777216 characters");
+  }
+
+  @Test
+  void warning_ofManyValues_isGivenOnce_andManyWarningsAreCut() {
+    String text =
+        RESIDENT + "    input:\n" + lines(900, "      a%d: 0.20") + lines(900, "      b%d: 1.%<d0");
+
+    List<String> warnings = FleetDocument.of(YamlField.documents(Path.of("f"), text)).warnings();
+
+    assertThat(warnings.getFirst()).contains("line 7", "0.20 stays", "(and 899 more like it)");
+    assertThat(warnings).hasSize(51).last().asString().startsWith("and 851 more");
+  }
+
+  private static String lines(int count, String format) {
+    return IntStream.range(0, count).mapToObj(format::formatted).collect(joining("\n", "", "\n"));
   }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,8 +99,25 @@ final class EachOptionsTest {
     assertThatThrownBy(() -> EachOptions.lines(wide, line -> line.getBytes(UTF_8), _ -> {}))
         .hasMessageContainingAll("line 3 of", "70000");
     Path many = Files.writeString(folder.resolve("many"), "a\n".repeat(2_000));
-    assertThatThrownBy(() -> EachOptions.lines(many, _ -> new byte[60_000], _ -> {}))
-        .hasMessageContaining("120000000 bytes in all");
+    AtomicInteger made = new AtomicInteger();
+    assertThatThrownBy(() -> EachOptions.lines(many, _ -> input(made), _ -> {}))
+        .hasMessageContaining("more than 67108864 bytes in all");
+    assertThat(made).hasValue(EachOptions.MAX_INPUTS_BYTES / 60_000 + 1);
+  }
+
+  @Test
+  void lines_beyondTheLimit_areRefusedBeforeAnInputIsMade(@TempDir Path folder) throws IOException {
+    Path list = Files.writeString(folder.resolve("list"), "a\n".repeat(1_000_001));
+    AtomicInteger made = new AtomicInteger();
+
+    assertThatThrownBy(() -> EachOptions.lines(list, _ -> input(made), _ -> {}))
+        .hasMessageContaining("more than 1000000 lines");
+    assertThat(made).hasValue(0);
+  }
+
+  private static byte[] input(AtomicInteger made) {
+    made.incrementAndGet();
+    return new byte[60_000];
   }
 
   @Test

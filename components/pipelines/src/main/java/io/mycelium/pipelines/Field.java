@@ -15,6 +15,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
@@ -47,14 +48,30 @@ record Field(String path, int line, Node value) {
     }
   }
 
+  /** Keeps the line for the errors of SnakeYAML's limits, which have none. */
+  private static final class LineParser extends ParserImpl {
+    private int line = 1;
+
+    LineParser(String text, LoaderOptions options) {
+      super(new StreamReader(text), options);
+    }
+
+    @Override
+    public Event getEvent() {
+      Event event = super.getEvent();
+      line = event.getStartMark().getLine() + 1;
+      return event;
+    }
+  }
+
   /** The only document of a text. */
   static Field parse(String text) {
     LoaderOptions options = new LoaderOptions();
     options.setMaxAliasesForCollections(MAX_ALIASES);
     List<Field> documents = new ArrayList<>();
+    LineParser parser = new LineParser(text, options);
     try {
-      Composer composer =
-          new Composer(new ParserImpl(new StreamReader(text), options), new NoGuesses(), options);
+      Composer composer = new Composer(parser, new NoGuesses(), options);
       while (composer.checkNode()) {
         Node root = composer.getNode();
         if (!(root instanceof ScalarNode scalar && scalar.getValue().matches("(?i)null|~|"))) {
@@ -67,7 +84,7 @@ record Field(String path, int line, Node value) {
       long line = text.substring(0, text.indexOf(e.getCodePoint()) + 1).lines().count();
       throw refusal((int) line, "", "remove the character U+%04X".formatted(e.getCodePoint()));
     } catch (YAMLException e) {
-      throw refusal(1, "", e.getMessage() + "; use fewer levels and aliases");
+      throw refusal(parser.line, "", e.getMessage() + "; use fewer levels and aliases");
     }
     if (documents.size() > 1) {
       throw documents

@@ -49,6 +49,10 @@ final class PipelineReader {
     Field root = Field.parse(text);
     Map<String, Field> fields = root.fields(FIELDS);
     Field all = required(root, fields, "steps");
+    int count = all.fields().size();
+    if (count == 0 || count > MAX_STEPS) {
+      throw all.refusal("it has %d steps; give 1 to %d".formatted(count, MAX_STEPS));
+    }
     Map<String, Pipeline.Step> steps = new LinkedHashMap<>();
     Set<String> warnings = new LinkedHashSet<>();
     Set<String> unsafe = new LinkedHashSet<>();
@@ -60,9 +64,6 @@ final class PipelineReader {
         .forEach(
             (name, field) ->
                 steps.put(name, step(name, field, arguments, given, rerun.contains(name))));
-    if (steps.isEmpty() || steps.size() > MAX_STEPS) {
-      throw all.refusal("it has %d steps; give 1 to %d".formatted(steps.size(), MAX_STEPS));
-    }
     List<Source> outputs =
         fields.containsKey("outputs") ? sources(fields.get("outputs")) : lastSteps(steps.values());
     List<String> known = Stream.concat(Stream.of(Source.INPUT), steps.keySet().stream()).toList();

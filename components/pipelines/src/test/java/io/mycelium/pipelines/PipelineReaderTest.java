@@ -135,4 +135,16 @@ final class PipelineReaderTest {
     assertThat(schema.object("definitions").object("gather").object("properties").names())
         .isEqualTo(PipelineReader.GATHER_FIELDS);
   }
+
+  @Test
+  void deepValue_isRefusedWithItsLine_andTooManySteps_beforeOneIsRead() {
+    assertThatThrownBy(() -> PipelineReader.read("steps:\n  a:\n    with: " + "[".repeat(500)))
+        .hasMessageContainingAll("line 3", "use fewer levels");
+    StringBuilder many = new StringBuilder("steps:\n");
+    for (int step = 0; step < 1_000; step++) {
+      many.append("  s%d: {}\n".formatted(step));
+    }
+    assertThatThrownBy(() -> PipelineReader.read(many.toString()))
+        .hasMessageContaining("it has 1000 steps");
+  }
 }

@@ -27,7 +27,7 @@ public @interface Field {
   /** The facts of the field's resources, or the possible types of its untyped values. */
   Class<?>[] of() default {};
 
-  /** Whether the schema requires the field. Like the limits, this is for a handler to check. */
+  /** Whether the schema requires the field. A handler checks this, and the limits. */
   boolean required() default false;
 
   /** Whether the record is only in requests, also as a part, and so has no unknown fields. */
@@ -39,6 +39,6 @@ public @interface Field {
   /** The least number; it counts only with {@link #max}. */
   long min() default 0;
 
-  /** The largest number, length or size; 0 for none. */
+  /** The largest number, length or size; 0 for none. See also {@link Counts}. */
   long max() default 0;
 }

@@ -123,7 +123,7 @@ public final class Records {
       if (strict && !names.contains(given.getKey())) {
         throw new ApiException(
             ApiError.INVALID,
-            "the request has the unknown field '%s'; possible are %s"
+            "the request has the unknown field '%.200s'; possible are %s"
                 .formatted(given.getKey(), String.join(", ", names)));
       }
     }
@@ -157,7 +157,7 @@ public final class Records {
     String expected = strict && !json.isMissingNode() ? expected(raw, json) : "";
     if (!expected.isEmpty()) {
       throw new ApiException(
-          ApiError.INVALID, "field '%s' is not %s: %s".formatted(name, expected, json));
+          ApiError.INVALID, "field '%s' is not %s: %.200s".formatted(name, expected, json));
     }
     Type item =
         type instanceof ParameterizedType of

@@ -2,6 +2,7 @@ package io.mycelium.fleet.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Counts;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Records;
@@ -23,6 +24,8 @@ public record Body<T>(String contentType, Class<T> type, List<Class<?>> of) impl
   public static final Body<byte[]> BYTES =
       new Body<>("application/octet-stream", byte[].class, List.of());
 
+  private static final int SMALL_BYTES = 64 << 10;
+
   /** A value in JSON. */
   public static <T> Body<T> json(Class<T> type, Class<?>... of) {
     return new Body<>(JSON, type, List.of(of));
@@ -42,6 +45,14 @@ public record Body<T>(String contentType, Class<T> type, List<Class<?>> of) impl
 
   static Body<Report> report(Class<? extends ApiRecord> ofAll, Class<? extends ApiRecord> ofEach) {
     return json(Report.class, ofAll, ofEach);
+  }
+
+  /** Refuses a request with too many entries, without reading them into memory. */
+  public void checkCounts(byte[] bytes) {
+    // A small body is cheap to read, and its handler knows a more exact remedy.
+    if (bytes.length > SMALL_BYTES && contentType.equals(JSON)) {
+      Counts.of(type).addAll(bytes);
+    }
   }
 
   /** Reads the body of a request, and refuses an invalid one. */

@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
 /** A fleet's work and settings, as {@code apply} reads them and {@code export} writes them. */
 @Field(closed = true)
 public record FleetFile(
-    Map<String, ServiceEntry> services,
-    Map<String, ResidentEntry> residents,
-    Map<String, ScheduleEntry> schedules,
+    @Field(max = FleetFileApi.MAX_SERVICES) Map<String, ServiceEntry> services,
+    @Field(max = FleetFileApi.MAX_RESIDENTS) Map<String, ResidentEntry> residents,
+    @Field(max = FleetFileApi.MAX_SCHEDULES) Map<String, ScheduleEntry> schedules,
     @Field("By component") Map<String, UpdatePolicyEntry> updatePolicies,
-    @Field("By all, zone=ZONE or node=NODE, then by KEY or COMPONENT:KEY")
+    @Field(
+            max = FleetFileApi.MAX_SETTINGS,
+            value = "By all, zone=ZONE or node=NODE, then by KEY or COMPONENT:KEY")
         Map<String, Map<String, String>> settings,
-    @Field(name = "notify", value = "The webhooks") @Nullable Map<String, WebhookEntry> webhooks)
+    @Field(name = "notify", max = FleetFileApi.MAX_WEBHOOKS, value = "The webhooks")
+        @Nullable Map<String, WebhookEntry> webhooks)
     implements ApiRecord {
   static final String INPUT = "A string is passed as it is, any other value as JSON";
   static final String OPTIONS = "The options of its tasks; each is a string or a list of strings";

@@ -16,6 +16,12 @@ public final class FleetFileApi {
   /** The size limit of a file. */
   public static final int MAX_BYTES = 16 << 20;
 
+  public static final int MAX_SERVICES = 256;
+  public static final int MAX_RESIDENTS = 256;
+  public static final int MAX_SCHEDULES = 1_000;
+  public static final int MAX_SETTINGS = 4_096;
+  public static final int MAX_WEBHOOKS = 32;
+
   private static final Group API = new Group("fleet-file");
   private static final Detail PRUNE =
       Detail.query("prune", boolean.class, "Removes the entries that the file lacks");

@@ -12,7 +12,6 @@ import com.typesafe.config.ConfigRenderOptions;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.operator.OperatorWords;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -23,7 +22,7 @@ final class SettingsFile {
   /** The settings, unresolved; none if there is no file. */
   static Config parse(Path file) {
     try {
-      byte[] bytes = Files.readAllBytes(file);
+      byte[] bytes = TextFile.bytes(file);
       // Lenient, since a comment in another encoding does no harm.
       String text = TextFile.lenient(bytes);
       Config config =

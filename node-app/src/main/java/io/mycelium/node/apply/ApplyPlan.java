@@ -6,6 +6,7 @@ import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.operator.Repeats;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The differences between a file and the fleet, each with the step that removes it. */
@@ -22,17 +23,27 @@ public final class ApplyPlan {
   private static final String REMOVE = "remove";
 
   private final boolean prune;
+  private final BooleanSupplier connected;
   private final List<Step> steps = new ArrayList<>();
 
   private record Step(FleetChangeFacts change, Runnable action) {
     String subject() {
       return "%s '%s'".formatted(change.section(), change.entry());
     }
+
+    String reason() {
+      return change.details().getFirst();
+    }
   }
 
-  /** An empty plan; with {@code prune}, it removes the entries that the file lacks. */
-  public ApplyPlan(boolean prune) {
+  /**
+   * An empty plan; with {@code prune}, it removes the entries that the file lacks.
+   *
+   * @param connected whether its client still waits; if not, no further entry is checked or changed
+   */
+  public ApplyPlan(boolean prune, BooleanSupplier connected) {
     this.prune = prune;
+    this.connected = connected;
   }
 
   /** Compares one section. Its removals come first, since they free names, ports and room. */
@@ -103,7 +114,15 @@ public final class ApplyPlan {
         .toList();
   }
 
+  private void requireClient() {
+    if (!connected.getAsBoolean()) {
+      throw new ApiException(
+          ApiError.UNAVAILABLE, "the client has closed its connection; send the file again");
+    }
+  }
+
   private void checking(String title, String name, Runnable check) {
+    requireClient();
     try {
       check.run();
     } catch (IllegalArgumentException | ApiException e) {
@@ -125,15 +144,17 @@ public final class ApplyPlan {
 
   /** Runs all steps, or none if an entry is refused; returns the changes. */
   public List<Resource> run() {
-    String refusals =
-        steps.stream()
-            .filter(step -> step.change().action().equals(REFUSE))
-            .map(step -> step.subject() + ": " + step.change().details().getFirst())
-            .collect(Collectors.joining("\n"));
+    List<String> refusals =
+        Repeats.once(
+            steps.stream().filter(step -> step.change().action().equals(REFUSE)).toList(),
+            Step::reason,
+            step -> step.subject() + ": " + step.reason());
     if (!refusals.isEmpty()) {
-      throw new ApiException(ApiError.INVALID, "nothing was changed:\n" + refusals);
+      throw new ApiException(
+          ApiError.INVALID, "nothing was changed:\n" + String.join("\n", refusals));
     }
     for (Step step : steps) {
+      requireClient();
       try {
         step.action().run();
       } catch (IllegalArgumentException | ApiException | UnavailableException e) {

@@ -25,11 +25,14 @@ public final class FleetFileRoutes {
         Route.of(FleetFileApi.GET_SCHEMA, _ -> FileSchema.of(FleetFile.class)),
         Route.of(
             FleetFileApi.DIFF_FLEET,
-            (request, file) ->
-                ListPage.of(fleet.plan(file, prune(request), request.who()).changes())),
+            (request, file) -> ListPage.of(plan(fleet, request, file).changes())),
         Route.of(
             FleetFileApi.APPLY_FLEET,
-            (request, file) -> ListPage.of(fleet.plan(file, prune(request), request.who()).run())));
+            (request, file) -> ListPage.of(plan(fleet, request, file).run())));
+  }
+
+  private static ApplyPlan plan(FleetFileControl fleet, ApiRequest request, FleetFile file) {
+    return fleet.plan(file, prune(request), request.who(), request.connected());
   }
 
   private static boolean prune(ApiRequest request) {

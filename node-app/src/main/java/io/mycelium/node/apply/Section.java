@@ -18,8 +18,8 @@ public interface Section<E extends ApiRecord> {
   E normalized(String name, E entry);
 
   /**
-   * Checks a new or changed entry among all that there would be, and returns the step that stores
-   * it.
+   * Checks a new or changed entry among all that there would be, which are the same in each call,
+   * and returns the step that stores it.
    */
   Runnable change(String name, E entry, Map<String, E> all);
 

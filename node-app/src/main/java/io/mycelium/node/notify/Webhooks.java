@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.FleetFileApi;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
 import io.mycelium.node.secret.Encrypted;
 import io.mycelium.node.secret.FleetSecrets;
@@ -38,7 +39,7 @@ public final class Webhooks {
   /** The principal of the writes that no request causes. */
   public static final String CORE = "core:notify";
 
-  static final int MAX_WEBHOOKS = 32;
+  static final int MAX_WEBHOOKS = FleetFileApi.MAX_WEBHOOKS;
 
   private static final String NAME = "[a-z0-9][a-z0-9-]{0,62}";
   private static final int MAX_CONFLICTS = 20;

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -65,9 +66,16 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
     return SettingRules.id(key, on, fleet.names().get());
   }
 
-  /** Checks a new value among all the settings that there would be. */
-  public void check(SettingId id, Map<SettingId, String> all) {
-    SettingRules.check(id, all, here.started());
+  /** The check of a new value among all the settings that there would be. */
+  public Consumer<SettingId> checkAmong(Map<SettingId, String> all) {
+    SettingChecks checks = new SettingChecks(all, here.started());
+    return id -> {
+      checks.check(id);
+      checkInFleet(id, all.getOrDefault(id, ""));
+    };
+  }
+
+  private void checkInFleet(SettingId id, String value) {
     Collection<String> nodes = new TreeSet<>(fleet.names().get().nameOfId().values());
     SettingRules.node(id.on())
         .filter(node -> !nodes.contains(node))
@@ -78,7 +86,7 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
             });
     if (!id.component().isEmpty()) {
       SettingRules.checkDeclared(
-          id, all.getOrDefault(id, ""), fleet.declared().apply(new ComponentId(id.component())));
+          id, value, fleet.declared().apply(new ComponentId(id.component())));
     }
   }
 
@@ -92,7 +100,7 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
         return here.shown(change.id());
       }
       if (change.value() != null) {
-        check(change.id(), after);
+        checkAmong(after).accept(change.id());
       }
       KeyValueStore store = fleet.store().apply(who.name());
       if (available(() -> store.put(SettingChange.KEY, change.encoded(), before.number()))

@@ -5,23 +5,18 @@ import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.extension.Setting;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.operator.Spelling;
-import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.fleet.routes.FleetFileApi;
 import io.mycelium.runtime.HeldConfiguration;
-import io.mycelium.runtime.mask.Credentials;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Decides which live settings may be stored. Refusals are {@link IllegalArgumentException}s. */
 public final class SettingRules {
   /** The most live settings. */
-  public static final int MAX_SETTINGS = 4_096;
+  public static final int MAX_SETTINGS = FleetFileApi.MAX_SETTINGS;
 
   /** The list of all settings fits into one answer between nodes. */
   public static final int MAX_CHARACTERS = 256 * 1024;
@@ -56,29 +51,6 @@ public final class SettingRules {
   /** The node that a scope names. */
   static Optional<String> node(String on) {
     return on.startsWith("node=") ? Optional.of(on.substring("node=".length())) : Optional.empty();
-  }
-
-  /** Checks one of these settings, together with those that each of its nodes has too. */
-  static void check(SettingId id, Map<SettingId, String> all, EffectiveSettings base) {
-    if (!id.component().isEmpty()
-        && (Credentials.isName(id.name()) || Credentials.hasLogin(all.getOrDefault(id, "")))) {
-      throw new IllegalArgumentException(
-          "'%s' looks like a secret, and live settings stay in the event log for ever; set it in mycelium.conf, or with 'mycelium secret set' if the component reads secrets"
-              .formatted(id.key()));
-    }
-    long characters = characters(all);
-    if (all.size() > MAX_SETTINGS || characters > MAX_CHARACTERS) {
-      throw new IllegalArgumentException(
-          "there would be %d live settings with %d characters, the limits are %d and %d; remove some with 'mycelium config unset'"
-              .formatted(all.size(), characters, MAX_SETTINGS, MAX_CHARACTERS));
-    }
-    SortedMap<SettingId, String> others = new TreeMap<>(all);
-    others
-        .keySet()
-        .removeIf(other -> other.equals(id) || !other.component().equals(id.component()));
-    var _ =
-        base.with(others, List.of(id.on(), SettingsApi.ALL), Set.of())
-            .with(id, Objects.requireNonNull(all.get(id)));
   }
 
   /** The size of settings, as it counts against {@link #MAX_CHARACTERS}. */

@@ -10,11 +10,22 @@ import io.mycelium.fleet.routes.SettingsApi.SettingBody;
 import io.mycelium.node.apply.Section;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The live settings of a fleet file. An entry's name is that of its {@link SettingId}. */
-public record SettingSection(FleetSettingStore store, Principal who)
-    implements Section<SettingBody> {
+public final class SettingSection implements Section<SettingBody> {
+  private final FleetSettingStore store;
+  private final Principal who;
+  private @Nullable Consumer<SettingId> check;
+
+  /** The section for one plan. */
+  public SettingSection(FleetSettingStore store, Principal who) {
+    this.store = store;
+    this.who = who;
+  }
+
   /** The entries of a file, which has them by scope and key. */
   public static Map<String, SettingBody> entries(Map<String, Map<String, String>> file) {
     Map<String, SettingBody> entries = new TreeMap<>();
@@ -53,9 +64,13 @@ public record SettingSection(FleetSettingStore store, Principal who)
 
   @Override
   public Runnable change(String name, SettingBody entry, Map<String, SettingBody> all) {
-    store.check(
-        idOf(entry),
-        all.values().stream().collect(Collectors.toMap(SettingSection::idOf, SettingBody::value)));
+    if (check == null) {
+      check =
+          store.checkAmong(
+              all.values().stream()
+                  .collect(Collectors.toMap(SettingSection::idOf, SettingBody::value)));
+    }
+    check.accept(idOf(entry));
     return step(new SettingChange(idOf(entry), entry.value()));
   }
 

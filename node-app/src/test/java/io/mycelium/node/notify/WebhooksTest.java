@@ -39,7 +39,7 @@ final class WebhooksTest {
   }
 
   private ApplyPlan plan(Map<String, WebhookEntry> file, Principal who) {
-    return new ApplyPlan(true)
+    return new ApplyPlan(true, () -> true)
         .with("notify", new WebhookSection(fleet.webhooks, file, Map.of(), who), file);
   }
 

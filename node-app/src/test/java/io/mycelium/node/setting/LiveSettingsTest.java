@@ -15,14 +15,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.AbstractMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,8 +156,48 @@ final class LiveSettingsTest {
 
   private static void check(String... settings) {
     SortedMap<SettingId, String> all = revision(1, settings).values();
-    SettingRules.check(
-        all.firstKey(), all, new LiveSettings("node-1", DEFAULTS, Set.of()).started());
+    checks(all).check(all.firstKey());
+  }
+
+  private static SettingChecks checks(Map<SettingId, String> all) {
+    return new SettingChecks(all, new LiveSettings("node-1", DEFAULTS, Set.of()).started());
+  }
+
+  @Test
+  void checks_ofTheMostSettings_goThroughAllOnlyAtTheStart_andRefuseEachOfAFullComponent() {
+    AtomicInteger passes = new AtomicInteger();
+    Map<SettingId, String> stored = new HashMap<>(Map.of(new SettingId("b:k", "all"), "x"));
+    List<SettingId> crowded =
+        IntStream.range(1, SettingRules.MAX_SETTINGS)
+            .mapToObj(number -> new SettingId("a:k" + number, "all"))
+            .toList();
+    crowded.forEach(id -> stored.put(id, "x"));
+    SettingChecks checks =
+        checks(
+            new AbstractMap<>() {
+              @Override
+              public Set<Entry<SettingId, String>> entrySet() {
+                passes.incrementAndGet();
+                return stored.entrySet();
+              }
+
+              @Override
+              public int size() {
+                return stored.size();
+              }
+
+              @Override
+              public @Nullable String get(Object id) {
+                return stored.get(id);
+              }
+            });
+    passes.set(0);
+
+    checks.check(new SettingId("b:k", "all"));
+    crowded.forEach(
+        id -> assertThatThrownBy(() -> checks.check(id)).hasMessageContaining("limit 64"));
+
+    assertThat(passes).hasValue(0);
   }
 
   private static SettingLog.Revision revision(long number, String... settings) {

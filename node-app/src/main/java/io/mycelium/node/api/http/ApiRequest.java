@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
  * @param who the caller; for public routes a viewer named {@code anonymous}
  * @param traceparent the W3C trace context; empty without a valid one
  * @param stillValid whether the caller's token or login is valid now
+ * @param connected whether the caller still waits for the answer; only for the request's thread
  */
 public record ApiRequest(
     Map<String, String> path,
@@ -32,15 +33,16 @@ public record ApiRequest(
     boolean streaming,
     Principal who,
     String traceparent,
-    BooleanSupplier stillValid) {
-  /** A request outside any trace, whose caller stays valid. */
+    BooleanSupplier stillValid,
+    BooleanSupplier connected) {
+  /** A request outside any trace, whose caller stays valid and connected. */
   public ApiRequest(
       Map<String, String> path,
       Map<String, String> query,
       byte[] body,
       boolean streaming,
       Principal who) {
-    this(path, query, body, streaming, who, "", () -> true);
+    this(path, query, body, streaming, who, "", () -> true, () -> true);
   }
 
   /** A placeholder's value; the route has it, else it would not have matched. */

@@ -77,7 +77,7 @@ final class Gatekeeper extends Handler.Abstract {
     }
     ApiResponse result;
     try {
-      result = passGates(request);
+      result = passGates(request, new ClientPresence(request, response));
       while (result instanceof ApiResponse.Later(var pause, var due)) {
         waitWithoutPermit(request, pause);
         result = due.get();
@@ -160,7 +160,7 @@ final class Gatekeeper extends Handler.Abstract {
     return "this node has reached its limit of %d concurrent %s; try again".formatted(limit, what);
   }
 
-  private ApiResponse passGates(Request request) throws IOException {
+  private ApiResponse passGates(Request request, BooleanSupplier connected) throws IOException {
     String host = Optional.ofNullable(request.getHeaders().get(HttpHeader.HOST)).orElse("");
     boolean secure = request.getConnectionMetaData().isSecure();
     if (!(secure ? tlsHosts : hosts).allows(host, secure)) {
@@ -173,6 +173,8 @@ final class Gatekeeper extends Handler.Abstract {
     Principal who = authorised(matched.route(), request);
     boolean raw = matched.route().template().endsWith(Route.ANY_REST);
     byte[] body = raw ? new byte[0] : body(request, matched.route().maxBodyBytes());
+    Optional.ofNullable(matched.route().operation())
+        .ifPresent(operation -> operation.request().checkCounts(body));
     String trace = Traceparent.of(request.getHeaders().getValuesList(Traceparent.HEADER));
     BooleanSupplier valid = () -> isStillValid(matched.route(), request);
     if (matched.route().access() != Access.PUBLIC) {
@@ -184,7 +186,14 @@ final class Gatekeeper extends Handler.Abstract {
           .handler()
           .handle(
               new ApiRequest(
-                  matched.values(), query(request), body, streaming(request), who, trace, valid));
+                  matched.values(),
+                  query(request),
+                  body,
+                  streaming(request),
+                  who,
+                  trace,
+                  valid,
+                  connected));
     } catch (ApiException e) {
       // A public route is authorized by its body, and its message may quote that.
       if (!who.components().isEmpty() && e.error() == ApiError.FORBIDDEN) {

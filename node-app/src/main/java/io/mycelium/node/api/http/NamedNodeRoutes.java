@@ -76,7 +76,8 @@ public final class NamedNodeRoutes {
                     request.streaming(),
                     request.who(),
                     request.traceparent(),
-                    request.stillValid()));
+                    request.stillValid(),
+                    request.connected()));
     return kind.filter(each -> each == ResourceKind.NODES || each == ResourceKind.INSTANCES)
         .map(each -> withFacts(each, response))
         .orElse(response);

@@ -121,7 +121,7 @@ final class SubmitRoutes {
   }
 
   private CompletableFuture<Submitted> begin(TaskBody task, ApiRequest request, long endNanos) {
-    return acquire(endNanos - nanos.getAsLong())
+    return request.connected().getAsBoolean() && acquire(endNanos - nanos.getAsLong())
         ? CompletableFuture.supplyAsync(() -> submit(task, request), Thread::startVirtualThread)
             .whenComplete((_, _) -> permits.release())
         : CompletableFuture.completedFuture(notBegun(task));

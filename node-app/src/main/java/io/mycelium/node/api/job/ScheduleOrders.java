@@ -20,6 +20,7 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.FleetFileApi;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
@@ -35,7 +36,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Admits the requests for schedules, and sends them to the entities. */
 public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedules) {
-  public static final int MAX_SCHEDULES = 1_000;
+  public static final int MAX_SCHEDULES = FleetFileApi.MAX_SCHEDULES;
 
   /**
    * The rule of a request. Only items that the request itself has are stored.

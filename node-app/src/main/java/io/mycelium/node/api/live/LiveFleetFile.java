@@ -106,10 +106,10 @@ public record LiveFleetFile(
 
   /** Settings, policies and webhooks go first, since new tasks depend on them. */
   @Override
-  public ApplyPlan plan(FleetFile file, boolean prune, Principal who) {
+  public ApplyPlan plan(FleetFile file, boolean prune, Principal who, BooleanSupplier connected) {
     Map<String, WebhookEntry> hooks = Objects.requireNonNullElse(file.webhooks(), Map.of());
     ApplyPlan plan =
-        new ApplyPlan(prune)
+        new ApplyPlan(prune, connected)
             .with(
                 SETTINGS,
                 new SettingSection(settings, who),

@@ -70,10 +70,12 @@ record UpdatePolicySection(NodeContext context, FleetCommands commands, Principa
           "it has %d windows, the limit is %d; join some"
               .formatted(entry.windows().size(), UpdateRules.MAX_WINDOWS));
     }
+    // A question would start an entity for each unknown name.
+    boolean isKnown = !context.registry().log().releases(new ComponentId(name)).isEmpty();
     return entry(
         ReleaseOrders.policy(entry.policy()),
         entry.windows().stream().map(MaintenanceWindow::parse).toList(),
-        entry(state(new ComponentId(name).value()))
+        entry(isKnown ? state(name) : ReleaseState.EMPTY)
             .map(UpdatePolicyEntry::from)
             .orElse(entry.from()));
   }

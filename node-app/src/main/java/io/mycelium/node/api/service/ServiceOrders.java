@@ -17,6 +17,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.routes.FleetFile.ServiceEntry;
+import io.mycelium.fleet.routes.FleetFileApi;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.KindRefusals;
 import io.mycelium.node.api.task.TaskBoard;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds, operates and removes services. Calls block, and throw their refusals. */
 public final class ServiceOrders {
-  public static final int MAX_SERVICES = 256;
+  public static final int MAX_SERVICES = FleetFileApi.MAX_SERVICES;
 
   private final EntityClient asking;
   private final ServiceQueries services;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.node.apply;
+
+import org.jspecify.annotations.NullMarked;
