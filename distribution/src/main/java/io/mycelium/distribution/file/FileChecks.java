@@ -3,6 +3,7 @@ package io.mycelium.distribution.file;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ final class FileChecks {
   private final RecentChecks recent;
   private final Map<Digest, CountDownLatch> running = new ConcurrentHashMap<>();
   private final Set<Digest> unreadable = ConcurrentHashMap.newKeySet();
+  private final Set<Path> unlistable = ConcurrentHashMap.newKeySet();
 
   FileChecks(FileFolder folder) {
     this.folder = folder;
@@ -155,6 +158,35 @@ final class FileChecks {
     } catch (FileStoreException _) {
       return Optional.empty();
     }
+  }
+
+  /** The entries of a folder, which may be missing. A failure marks it as unlistable. */
+  List<Path> list(Path listed) {
+    try (Stream<Path> files = Files.notExists(listed) ? Stream.empty() : Files.list(listed)) {
+      List<Path> entries = files.toList();
+      unlistable.remove(listed);
+      return entries;
+    } catch (IOException | UncheckedIOException e) {
+      if (unlistable.add(listed)) {
+        LOG.warn("{} can't be listed: {}", listed, e.toString());
+      }
+      throw FileStoreException.io("list " + listed, e);
+    }
+  }
+
+  /** The same, but empty after a failure. */
+  List<Path> listOrSkip(Path listed) {
+    try {
+      return list(listed);
+    } catch (FileStoreException _) {
+      return List.of();
+    }
+  }
+
+  /** See {@link FileFolder#unlistable}. */
+  List<Path> unlistable() {
+    List.copyOf(unlistable).forEach(this::listOrSkip);
+    return unlistable.stream().sorted().toList();
   }
 
   /** See {@link FileFolder#unreadable}. */

@@ -10,7 +10,6 @@ import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
@@ -31,7 +30,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The complete files on the disk of one node. Thread-safe.
@@ -308,28 +306,35 @@ public final class FileFolder {
 
   /** The files of one of the {@link #GROUPS}. */
   public List<FileCopy> list(int group) {
-    return list(group, checks::inspect);
+    return copies(checks.list(folderOf(group)), checks::inspect);
   }
 
-  /** The same by {@link #findAccessible}. */
+  /** The same by {@link #findAccessible}; none if the group is {@link #unlistable}. */
   public List<FileCopy> listAccessible(int group) {
-    return list(group, this::findAccessible);
+    return copies(entries(folderOf(group)), this::findAccessible);
   }
 
-  private List<FileCopy> list(int group, Function<Digest, Optional<FileCopy>> inspect) {
-    Path folder = root.resolve(HexFormat.of().toHexDigits((byte) group));
-    if (Files.notExists(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(NAME.asMatchPredicate())
-          .flatMap(name -> inspect.apply(new Digest(name)).stream())
-          .toList();
-    } catch (IOException | UncheckedIOException e) {
-      throw FileStoreException.io("list " + folder, e);
-    }
+  private Path folderOf(int group) {
+    return root.resolve(HexFormat.of().toHexDigits((byte) group));
+  }
+
+  /** The entries of a folder; none if it is missing or {@link #unlistable}. */
+  List<Path> entries(Path folder) {
+    return checks.listOrSkip(folder);
+  }
+
+  /** The folders that could not be listed, and still can't. */
+  public List<Path> unlistable() {
+    return checks.unlistable();
+  }
+
+  private static List<FileCopy> copies(
+      List<Path> files, Function<Digest, Optional<FileCopy>> inspect) {
+    return files.stream()
+        .map(file -> file.getFileName().toString())
+        .filter(NAME.asMatchPredicate())
+        .flatMap(name -> inspect.apply(new Digest(name)).stream())
+        .toList();
   }
 
   /** Notes a use of a file, and lets its retention begin at this time unless it began later. */

@@ -16,7 +16,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,11 +235,8 @@ public final class FileUploads {
 
   /** Deletes the uploads that have had no part for this time. */
   public void dropIdle(Duration idle) {
-    if (Files.notExists(uploads)) {
-      return;
-    }
-    try (Stream<Path> files = Files.list(uploads)) {
-      for (Path path : files.toList()) {
+    try {
+      for (Path path : folder.entries(uploads)) {
         dropIdle(path, folder.nowMs() - idle.toMillis());
       }
     } catch (IOException e) {

@@ -118,7 +118,9 @@ final class ProblemWiring {
                             features.gateway.problems(),
                             CopyProblems.ofLostFiles(context.self().name(), features.files.lost()),
                             CopyProblems.ofUnreadableFiles(
-                                context.self().name(), features.files.unreadable()))
+                                context.self().name(), features.files.unreadable()),
+                            CopyProblems.ofUnlistableFolders(
+                                context.self().name(), features.files.unlistable()))
                         .flatMap(List::stream)
                         .toList(),
                     features.taskWatch.report(times.get().heldUpAfter(), clock.instant())),

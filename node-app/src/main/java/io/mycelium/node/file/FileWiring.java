@@ -26,6 +26,7 @@ import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.reference.ReferenceReader;
 import io.mycelium.node.wiring.NodeContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -201,6 +202,11 @@ public final class FileWiring {
   /** See {@link FileFolder#unreadable}. */
   public List<Digest> unreadable() {
     return keeper.unreadable();
+  }
+
+  /** See {@link FileFolder#unlistable}. */
+  public List<Path> unlistable() {
+    return keeper.unlistable();
   }
 
   /** Starts to answer other nodes, and to look after the files of this one. */

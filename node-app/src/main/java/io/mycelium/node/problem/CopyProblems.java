@@ -4,6 +4,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.routes.ViewsApi;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -126,6 +127,23 @@ public final class CopyProblems {
                             .formatted(unreadable.size(), first),
                         "check the node's disk and the permissions of nodes/%s/files/%s/%s; if it stays unreadable, delete it, so that the fleet uses another copy, and go on with the file that is named here next; at the end, run 'mycelium restart' on that machine"
                             .formatted(member, first.substring(0, 2), first))
+                    .problem())
+        .toList();
+  }
+
+  /** The problem of a member that can't list these folders of its files. */
+  public static List<Problem> ofUnlistableFolders(String member, List<Path> folders) {
+    return folders.stream()
+        .limit(1)
+        .map(
+            first ->
+                Finding.of(
+                        ProblemCode.COPIES_MISSING,
+                        "unlistable-files/" + member,
+                        "%d folders with files of tasks can't be listed on this node, so their files are neither checked nor copied"
+                            .formatted(folders.size()),
+                        "check the node's disk and the permissions of %s; if it stays unreadable, move it away, so that the fleet uses other copies; at the end, run 'mycelium restart' on that machine"
+                            .formatted(first))
                     .problem())
         .toList();
   }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /** Copies the files that only a stopping node has to the members that stay. */
 public final class FileHandover {
@@ -43,8 +44,11 @@ public final class FileHandover {
         group++) {
       handOver(peers, peers.folder().listAccessible(group));
     }
-    // This fails for a copy that was skipped, since that may be the last one.
+    // This fails for a copy or a group that was skipped, since that may have a last copy.
     peers.folder().unreadable().forEach(peers.folder()::find);
+    if (!staying.nodes().get().others().isEmpty() && !peers.folder().unlistable().isEmpty()) {
+      IntStream.range(0, FileFolder.GROUPS).forEach(peers.folder()::list);
+    }
   }
 
   private void handOver(FilePeers peers, List<FileCopy> own) {

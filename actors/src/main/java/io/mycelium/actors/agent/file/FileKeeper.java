@@ -15,6 +15,7 @@ import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileReferences;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -161,6 +162,11 @@ public final class FileKeeper {
   /** See {@link FileFolder#unreadable}. */
   public List<Digest> unreadable() {
     return folder.unreadable();
+  }
+
+  /** See {@link FileFolder#unlistable}. */
+  public List<Path> unlistable() {
+    return folder.unlistable();
   }
 
   /** How many files the last pass has left on this node only, since no other node took them. */

@@ -187,6 +187,32 @@ final class DamagedSenderTest extends FileFleetFixture {
     assertThat(other.has(sound)).isTrue();
   }
 
+  @Test
+  void folderThatCannotBeListed_stopsOnlyAHandover_andIsNamedUntilItIsGone() throws IOException {
+    Node before = fleet.start("holder");
+    StoredFile sound = keep(before, bytes(9));
+    Path root = before.files.fetch(sound, Progress.NONE).resolveSibling("..").normalize();
+    before.stop();
+    // Permissions would not stop root.
+    Path group = Files.createFile(root.resolve("00"));
+    Files.deleteIfExists(root.resolve("uploads"));
+    Path uploads = Files.createFile(root.resolve("uploads"));
+
+    Node holder = fleet.start("holder");
+    Node other = fleet.start("other");
+    holder.keeper.scrub(Long.MAX_VALUE);
+    fleet.after(Duration.ofHours(1));
+
+    assertThat(other.has(sound)).isTrue();
+    assertThat(holder.keeper.unlistable()).containsExactly(group, uploads);
+    FileHandover handover = new FileHandover(holder.files.peers(), other.id::equals);
+    assertThatThrownBy(() -> handover.run(Set.of())).hasMessageContaining("list " + group);
+
+    Files.delete(group);
+    handover.run(Set.of());
+    assertThat(holder.keeper.unlistable()).containsExactly(uploads);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {9, 3 * MIB})
   void neededCopyWithUnreadableAttributes_isReplaced_byAPeerOrAnUpload(int size)
