@@ -80,6 +80,7 @@ public interface Steps {
    * @param parallel how many open tasks keep the fleet busy
    * @param variables those of arguments, such as {@code MYCELIUM_INPUT_RATE}, that the operation's
    *     command names or that it declares as inputs. Since API 0.1.4
+   * @param outputs the patterns of the files that the operation declares. Since API 0.1.4
    */
   record Resolved(
       String version,
@@ -87,11 +88,12 @@ public interface Steps {
       String settings,
       String whyNotReused,
       int parallel,
-      List<String> variables) {
-    /** The release of a step whose operation names no argument. */
+      List<String> variables,
+      List<String> outputs) {
+    /** The release of a step whose operation names no argument or output. */
     public Resolved(
         String version, String content, String settings, String whyNotReused, int parallel) {
-      this(version, content, settings, whyNotReused, parallel, List.of());
+      this(version, content, settings, whyNotReused, parallel, List.of(), List.of());
     }
   }
 

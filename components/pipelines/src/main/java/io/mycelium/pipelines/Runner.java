@@ -140,7 +140,16 @@ final class Runner {
           Source.gather(
               request.outputs().stream().filter(source -> upstream.isWhole(source.step())).toList(),
               upstream::outputsOf);
+      warnOfClashes();
     }
+  }
+
+  /** Warns of the clashes that are likely among the outputs of steps that have not run. */
+  void warnOfClashes() {
+    Stream.concat(
+            steps.values().stream().map(run -> run.step.files()), Stream.of(request.outputs()))
+        .flatMap(sources -> LikelyClashes.in(sources, upstream).stream())
+        .forEach(warnings::addGuess);
   }
 
   /** The outputs of a run that has succeeded, or lists of them. */

@@ -287,13 +287,17 @@ record Source(
 
   /** The same for a source that is part of a longer entry of its list. */
   TaskFailedException clash(String name, String entry) {
+    return at.refusal("two files would be named '%s'; %s".formatted(name, folderAdvice(entry)));
+  }
+
+  /** How to keep its files apart from others. */
+  String folderAdvice(String entry) {
     // Without the field 'outputs', a last step is a source by itself.
     String list =
         at.path().matches("steps\\.[^.]+\\.(files|each).*")
             ? at.path().split("\\.", -1)[2]
             : "outputs";
-    return at.refusal(
-        "two files would be named '%s'; put those of %s into a folder, as in '%s: [..., %s: %s]'"
-            .formatted(name, step, list, folder.isEmpty() ? step : "other", entry));
+    return "put those of %s into a folder, as in '%s: [..., %s: %s]'"
+        .formatted(step, list, folder.isEmpty() ? step : "other", entry);
   }
 }

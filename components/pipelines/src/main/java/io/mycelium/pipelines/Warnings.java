@@ -52,6 +52,11 @@ final class Warnings {
     logFurtherNames(warning);
   }
 
+  /** Adds a warning that may prove wrong, and so fails not even a strict check. */
+  void addGuess(String text) {
+    add(text, false);
+  }
+
   /** Adds a warning which means that results may be missing or wrong. */
   void addUnsafe(String text) {
     add(text, strictness != Strictness.NONE);

@@ -46,6 +46,7 @@ final class FakeSteps implements Steps, TaskContext {
   final Map<String, Set<String>> reuseBefore = new HashMap<>();
 
   List<Entry> inputs = List.of();
+  List<String> declaredOutputs = List.of();
   int mostOpen;
   int starts;
   boolean cutsAnswers = true;
@@ -121,7 +122,8 @@ final class FakeSteps implements Steps, TaskContext {
 
   @Override
   public Resolved resolve(TaskId run, Step step) {
-    return new Resolved("1.0.0", "", tasks.isEmpty() ? "" : laterSettings, "", 4, variables);
+    return new Resolved(
+        "1.0.0", "", tasks.isEmpty() ? "" : laterSettings, "", 4, variables, declaredOutputs);
   }
 
   @Override

@@ -192,6 +192,33 @@ final class RemediesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          c/a | [a, b]                 | *.txt | a and b both give the outputs of c/a
+          c/b | [a, b]                 | x     | a and b both give 'x'
+          c/b | [a/x, b/x]             | *.txt | a and b both give 'x'
+          c/b | [a/x, b]               | x     | a and b both give 'x'
+          """)
+  void dryRun_warnsOfALikelyClash_untilItsAdviceIsFollowed(
+      String second, String outputs, String declared, String warning) {
+    String steps =
+        "steps: {a: {run: c/a, with: {x: 1}}, b: {run: %s, with: {x: 2}}}\nstrict: true\noutputs: "
+            .formatted(second);
+    FakeSteps fleet = Runs.fleet(1);
+    fleet.declaredOutputs = List.of(declared);
+    Map<String, Object> dry = Map.of("dry-run", true);
+
+    assertThat(Runs.run(steps + outputs, dry, fleet).warnings())
+        .singleElement()
+        .asString()
+        .contains("line 3", warning, "as in 'outputs: [..., b: b");
+    assertThat(Runs.run(steps + outputs.replace(", ", ", b: "), dry, fleet).warnings()).isEmpty();
+  }
+
   @Test
   void outputs_thatClashOrLackAnItem() {
     String twice = "steps: {a: {run: c/a, with: {x: 1}}, b: {run: c/b, with: {x: 1}}}\n";

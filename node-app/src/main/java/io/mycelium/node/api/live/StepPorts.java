@@ -26,6 +26,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Steps;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.FieldVariables;
+import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.extension.Step;
 import io.mycelium.distribution.file.FileStoreException;
@@ -245,20 +246,24 @@ public final class StepPorts {
                 admission.admit(current, asRecorded(current, step), false);
             Recipe recipe = admitted.asker().recipe();
             long places = Processors.places(recipe.task(admitted.work()), ports.regions().view());
+            Manifest manifest =
+                ports
+                    .context()
+                    .registry()
+                    .manifest(recipe.component(), recipe.version())
+                    .orElseThrow()
+                    .manifest();
             return new Resolved(
                 recipe.version().toString(),
                 recipe.content().hex(),
                 admission.settingsAndSecrets(recipe).hex(),
                 admitted.whyNotReused(),
                 Math.clamp(Processors.ITEMS_EACH * places, JobPlan.MIN_WIDTH, JobsApi.MAX_PARALLEL),
-                FieldVariables.readBy(
-                    ports
-                        .context()
-                        .registry()
-                        .manifest(recipe.component(), recipe.version())
-                        .orElseThrow()
-                        .manifest(),
-                    step.operation()));
+                FieldVariables.readBy(manifest, step.operation()),
+                manifest
+                    .program()
+                    .map(program -> program.specOf(step.operation()).outputs())
+                    .orElse(List.of()));
           });
     }
 
