@@ -145,7 +145,9 @@ final class PipelineCommandsTest {
         .contains("Run r succeeded")
         .doesNotContain("already");
     addSteps();
-    assertThat(run("pipelines run TEMP/p.yaml --id r").said()).contains("Task r had already ended");
+    assertThat(run("pipelines run TEMP/p.yaml --id r").said())
+        .contains("Task r had already ended", "report of that earlier run")
+        .doesNotContain("nothing ran");
     answers.put("/v1/releases", items(resource("genome@0.1.1", Map.of("state", "published"))));
 
     ScriptedNode.Ran outdated = run("pipelines run TEMP/p.yaml --id r");
@@ -176,6 +178,23 @@ final class PipelineCommandsTest {
         name,
         Map.of(
             "step", name, "state", "succeeded", "release", "genome@0.1.0", "versions", versions));
+  }
+
+  @Test
+  void detach_failsForARunThatEndsBeforeItsSteps_andOtherwiseSaysHowFarItIs() {
+    outcome = Map.of("state", "failed", "message", "line 1: it has 0 steps");
+    ScriptedNode.Ran invalid = run("pipelines run TEMP/p.yaml --detach");
+    assertThat(invalid.code()).isOne();
+    assertThat(invalid.said()).contains("it has 0 steps").doesNotContain("To follow");
+
+    outcome = Map.of("state", "pending");
+    assertThat(run("pipelines run TEMP/p.yaml --detach --timeout 0").said())
+        .contains("is submitted, and not yet checked");
+
+    outcome = FAILED;
+    addSteps();
+    assertThat(run("pipelines run TEMP/p.yaml --detach --id r").said())
+        .contains("Run r has started");
   }
 
   @Test

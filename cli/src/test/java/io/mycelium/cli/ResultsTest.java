@@ -369,6 +369,20 @@ final class ResultsTest {
     assertThat(said(1, "run app main --id t --timeout 2")).contains("goes on", "To return to it");
   }
 
+  @Test
+  void run_repeatsItsSubmission_throughAnOutage() {
+    task("t", "succeeded", "1.0.1");
+    Object ended = Objects.requireNonNull(answers.get("/v1/tasks"));
+    AtomicInteger asked = new AtomicInteger();
+    answers.put("/v1/tasks", (Supplier<?>) () -> asked.getAndIncrement() < 10 ? 503 : ended);
+    assertThat(said(0, "run app main --id t")).contains("Waiting for the fleet: status 503", "new");
+
+    answers.put("/v1/tasks", (Supplier<?>) () -> asked.getAndIncrement() < 21 ? 503 : 403);
+    assertThat(said(1, "run app main --id t")).contains("status 403").doesNotContain("goes on");
+    answers.put("/v1/tasks", 503);
+    assertThat(said(1, "run app main --id t --timeout 0")).contains("if the fleet has accepted it");
+  }
+
   /** Ten requests take longer than the second for which the client repeats one by itself. */
   private void answerAfterAnOutage(Object last) {
     task("t", "running", "1.0.1");

@@ -11,6 +11,7 @@ import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.LocalInputs;
 import io.mycelium.cli.task.RunReleases;
+import io.mycelium.cli.task.StepReport;
 import io.mycelium.cli.task.TaskWaiting;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.cli.task.WarningPrinter;
@@ -24,6 +25,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
@@ -33,11 +35,13 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,6 +71,8 @@ record ComponentTasks(
   /** How long no node may be eligible before a task with options is given up. */
   private static final Duration PLACEMENT_LIMIT = Duration.ofSeconds(3);
 
+  private static final Duration START_LIMIT = Duration.ofSeconds(10);
+
   private static final Pattern ROW_NAME = Pattern.compile("[a-z0-9-]{1,63}");
 
   Rows rows(String table) {
@@ -76,7 +82,7 @@ record ComponentTasks(
   /** Runs an operation, and returns its result: JSON, or else text. */
   Object run(Step.Run step, Scope scope) throws InterruptedException {
     TaskId id = newId(step);
-    Task task = submit(id, step, scope, QUIET);
+    Task task = submit(id, step, scope, QUIET, Duration.ZERO);
     if (!task.hasEnded()) {
       if (!scope.texts(step.options()).isEmpty()) {
         requirePlaced(id, "task");
@@ -96,13 +102,41 @@ record ComponentTasks(
   TaskId submit(Step.Submit step, Scope scope) {
     String chosen = scope.text(step.id());
     if (chosen.isEmpty()) {
-      return submit(newId(step.task()), step.task(), scope, Duration.ZERO).id();
+      return submit(newId(step.task()), step.task(), scope, Duration.ZERO, limit).id();
     }
     TaskId id = Refusals.ofIllegal(() -> new TaskId(chosen));
     List<String> notices = new RunReleases(new FleetClient(client)).ofEarlier(id);
-    var _ = submit(id, step.task(), scope, Duration.ZERO);
+    var _ = submit(id, step.task(), scope, Duration.ZERO, limit);
     notices.forEach(this::progress);
     return id;
+  }
+
+  /** See {@link Step.Started}. It does not wait for a task that no node can take now. */
+  boolean hasStarted(TaskId id) {
+    FleetClient tasks = new FleetClient(client);
+    Deadline end = Deadline.after(Collections.min(List.of(limit, START_LIMIT)));
+    Task task;
+    do {
+      try {
+        task = tasks.await(id, POLL);
+        if (task.hasSucceeded() || !StepReport.steps(tasks, id).isEmpty()) {
+          return true;
+        }
+      } catch (RefusedException e) {
+        if (JobClient.isPassing(e)) {
+          return false;
+        }
+        throw e;
+      }
+      if (task.hasEnded()) {
+        var _ = result(task);
+      }
+    } while (!end.isOver() && whyNotPlaced(task).isEmpty());
+    return false;
+  }
+
+  private static Map<String, String> whyNotPlaced(Task task) {
+    return Objects.requireNonNullElse(task.facts(TaskStatusFacts.Details.class).whyNot(), Map.of());
   }
 
   /** The whole id of one of the component's tasks. */
@@ -178,12 +212,13 @@ record ComponentTasks(
       throw new RefusedException(
           "%s %s already runs; stop it, or choose another name".formatted(item, name));
     }
-    var _ = submit(id, step.task(), scope, Duration.ZERO);
+    var _ = submit(id, step.task(), scope, Duration.ZERO, Duration.ZERO);
     requirePlaced(id, item);
     return rows.ofTask(id.value());
   }
 
-  private Task submit(TaskId id, Step.Run step, Scope scope, Duration wait) {
+  /** Waits for the end for {@code wait}, and through an outage for {@code patience}. */
+  private Task submit(TaskId id, Step.Run step, Scope scope, Duration wait, Duration patience) {
     String component =
         step.kind().equals(Extension.USUAL_KIND) ? extension.component().value() : "";
     byte[] input = Json.write(scope.object(step.input())).getBytes(UTF_8);
@@ -201,9 +236,10 @@ record ComponentTasks(
                   step.files()
                       ? LocalInputs.upload(inputs, client, command.commandLine().getErr())
                       : List.of());
+      PrintWriter err = command.commandLine().getErr();
+      Supplier<Task> request = () -> new FleetClient(client).run(task, wait);
       return Unfinished.task(id, fleet)
-          .submitting(
-              command.commandLine().getErr(), () -> new FleetClient(client).run(task, wait));
+          .submitting(err, () -> TaskWaiting.untilDecided(Deadline.after(patience), err, request));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     } catch (RefusedException e) {
@@ -221,12 +257,8 @@ record ComponentTasks(
   private void requirePlaced(TaskId id, String item) {
     Deadline end = Deadline.after(PLACEMENT_LIMIT);
     while (true) {
-      Map<String, String> whyNot =
-          new FleetClient(client)
-              .await(id, Duration.ZERO)
-              .facts(TaskStatusFacts.Details.class)
-              .whyNot();
-      if (whyNot == null || whyNot.isEmpty()) {
+      Map<String, String> whyNot = whyNotPlaced(new FleetClient(client).await(id, Duration.ZERO));
+      if (whyNot.isEmpty()) {
         return;
       }
       if (end.isOver()) {

@@ -104,6 +104,8 @@ final class Interpreter {
         scope.with("task", submitted.value());
       }
       case Step.Publish publish -> publish(publish);
+      case Step.Started(String task) ->
+          scope.with("started", tasks.hasStarted(own(scope.text(task))));
       case Step.Progress(String task) -> follow(own(scope.text(task)));
       case Step.Fetch(String option) -> {
         if (ended == null) {

@@ -80,6 +80,14 @@ final class EarlierWork {
     return task.facts(TaskStatusFacts.Archived.class).archived();
   }
 
+  /** The notice for a run that exists already, whose report says what ran. */
+  static String noticeOfRun(Task run) {
+    return run.hasEnded()
+        ? "Task %s had already ended; this is the report of that earlier run. For a new run, give another --id."
+            .formatted(run.id())
+        : notice(run);
+  }
+
   private static String notice(String subject, boolean hasEnded, String option) {
     return hasEnded
         ? "%s had already ended, so nothing ran. For a new run, give another %s."

@@ -9,6 +9,7 @@ import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
@@ -146,7 +147,10 @@ public final class RunCommand extends FleetCommand {
     if (!Reuse.isWanted(task)) {
       return new Task(waiting.run(client, task, Unfinished.task(task.id(), fleet, folder), err()));
     }
-    TaskId shared = Reuse.submit(client, task, id != null, err()).id();
+    TaskId shared =
+        TaskWaiting.untilDecided(
+                Deadline.after(limit), err(), () -> Reuse.submit(client, task, id != null, err()))
+            .id();
     return new Task(waiting.await(client, shared, Unfinished.task(shared, fleet, folder), err()));
   }
 

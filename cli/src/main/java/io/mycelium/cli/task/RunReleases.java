@@ -58,13 +58,13 @@ public record RunReleases(FleetClient client) {
           "task %s already exists, and %s; for a new run, give another --id"
               .formatted(run, why.get()));
     }
-    List<String> notices = new ArrayList<>(List.of(EarlierWork.notice(task)));
+    List<String> notices = new ArrayList<>(List.of(EarlierWork.noticeOfRun(task)));
     choicesOf(run).stream()
         .map(is -> ResultVersions.of(List.of(is.release()), client, is.range()))
         .filter(ResultVersions::isOutdated)
         .distinct()
         .forEach(made -> made.sentence().ifPresent(notices::add));
-    return notices;
+    return List.copyOf(notices);
   }
 
   private List<String> releasesOf(TaskId run) {

@@ -116,7 +116,8 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
         : (double) (step.ran() + step.reused() + step.failed()) / step.items();
   }
 
-  static List<StepFacts> steps(FleetClient client, TaskId id) {
+  /** The steps that a task has recorded. */
+  public static List<StepFacts> steps(FleetClient client, TaskId id) {
     return client.api().send(StepsApi.LIST_STEPS.at(id)).items().stream()
         .map(step -> step.as(StepFacts.class))
         .toList();

@@ -10,6 +10,7 @@ import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Table;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
@@ -17,11 +18,13 @@ import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -80,10 +83,26 @@ public final class TaskWaiting {
                 Work.MAX_TIME_LIMIT.toMillis());
     Duration atMost = limit.plusMillis(delayMs);
     long end = System.nanoTime() + atMost.toNanos();
-    Task first = unfinished.submitting(err, () -> fleet.run(task, turn(end)));
+    Task first =
+        unfinished.submitting(
+            err, () -> untilDecided(new Deadline(end), err, () -> fleet.run(task, turn(end))));
     return first.hasEnded()
         ? first.json()
         : unfinished.during(err, () -> follow(first, fleet, end, atMost, err));
+  }
+
+  /** Repeats a submission that the fleet may have got, until it answers or the time is over. */
+  public static Task untilDecided(Deadline end, PrintWriter err, Supplier<Task> submission) {
+    try {
+      return submission.get();
+    } catch (UndecidedException first) {
+      try {
+        return again(first, end, err, submission);
+      } catch (RefusedException e) {
+        // A node that can't be reached says nothing about the first request.
+        throw e.code().isEmpty() || JobClient.isPassing(e) ? first : e;
+      }
+    }
   }
 
   /** Shows the task's progress until it ends, and prints the notice if the command ends first. */
@@ -126,19 +145,30 @@ public final class TaskWaiting {
 
   /** The task after one turn of waiting, or as soon as the fleet answers again. */
   private static Task next(TaskId id, FleetClient fleet, long endNanos, PrintWriter err) {
+    Supplier<Task> request = () -> fleet.await(id, turn(endNanos));
+    try {
+      return request.get();
+    } catch (RefusedException e) {
+      return again(e, new Deadline(endNanos), err, request);
+    }
+  }
+
+  /** Repeats a request while its failures may pass, and throws the last one. */
+  private static Task again(
+      RefusedException first, Deadline end, PrintWriter err, Supplier<Task> request) {
     ProgressLines lines = new ProgressLines(err, "Waiting for the fleet: ");
-    while (true) {
+    RefusedException last = first;
+    while (JobClient.isPassing(last) && !end.isOver()) {
+      lines.accept(TerminalText.line(String.valueOf(last.getMessage())));
+      // A node that refuses as overloaded answers at once.
+      Polling.pause(RETRY_AFTER);
       try {
-        return fleet.await(id, turn(endNanos));
+        return request.get();
       } catch (RefusedException e) {
-        if (!JobClient.isPassing(e) || System.nanoTime() - endNanos >= 0) {
-          throw e;
-        }
-        lines.accept(TerminalText.line(String.valueOf(e.getMessage())));
-        // A node that refuses as overloaded answers at once.
-        Polling.pause(RETRY_AFTER);
+        last = e;
       }
     }
+    throw last;
   }
 
   private static Duration turn(long endNanos) {

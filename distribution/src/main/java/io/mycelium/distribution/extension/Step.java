@@ -71,6 +71,12 @@ public record Step(String when, Action action, String hint) {
   public record Progress(String task) implements Action {}
 
   /**
+   * Waits up to 10 s until one of the component's tasks has steps or has succeeded, and sets {@code
+   * started} to whether it has. Fails with a task that has failed without steps.
+   */
+  public record Started(String task) implements Action {}
+
+  /**
    * Fetches the outputs of the task of the last step {@code progress} into the folder that an
    * option names, if the user has given it. Only the user's flags {@code --overwrite} and {@code
    * --prune} replace and delete files.
@@ -166,6 +172,8 @@ public record Step(String when, Action action, String hint) {
       return new PrintStepItems(in.text("items"), in.text("step", ""), in.text("state", ""));
     } else if (in.has("progress")) {
       return new Progress(in.text("progress"));
+    } else if (in.has("started")) {
+      return new Started(in.text("started"));
     } else if (in.has("fetch")) {
       return new Fetch(in.text("fetch"));
     } else if (in.has("find")) {
@@ -198,7 +206,7 @@ public record Step(String when, Action action, String hint) {
     }
     Extension.require(
         in.has("table"),
-        "a step has one of the fields run, submit, progress, fetch, start, find, await, cancel, node,"
+        "a step has one of the fields run, submit, started, progress, fetch, start, find, await, cancel, node,"
             + " open, upload, download, publish, fail, print, items, columns and table");
     return new PrintTable(in.text("table"), Scope.checked(in.text("all", "{all}")));
   }

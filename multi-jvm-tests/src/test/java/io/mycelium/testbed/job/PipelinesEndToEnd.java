@@ -344,7 +344,8 @@ final class PipelinesEndToEnd {
       assertThat(team.refused(words(command))).as(command).contains("is limited to");
     }
 
-    String barred = lastWord(team.done(words("pipelines run WORK/theirs.yaml --detach")));
+    String barred = "barred";
+    team.refused(words("pipelines run WORK/theirs.yaml --id " + barred));
     team.refused(words("pipelines follow " + barred));
     done("task retry " + barred);
     assertThat(refused("pipelines follow " + barred)).contains("is limited to");
