@@ -99,7 +99,8 @@ class Fleet:
             allow_shared_variables: Accepts keys such as "n" and "N", which share a variable, for
                 a program that reads standard input.
             options: Task options with `_` for `-`, such as `retries=2`, `cpus=0.5`, `reuse=True`,
-                `time_limit=60`, `after=[task]`, `after_job=job` or `where={"disk": "ssd"}`.
+                `memory="8G"`, `time_limit=60`, `after=[task]`, `after_job=job` or
+                `where={"disk": "ssd"}`.
         """
         id = f"task-{uuid.uuid4()}" if id is None else checked_id(id)
         input = encode_input(args, allow_shared_variables)

@@ -71,13 +71,14 @@ public record AttemptSpec(
    * The attempt's claim on the node.
    *
    * @param milliCpus the thousandths of processors that it has reserved
+   * @param memoryBytes the memory of its program; 0 for what its release declares
    * @param priority its priority if it has to wait
    * @param submitter whose turn it takes then; empty if that is unknown
    * @param job the job within that submitter's turn; empty for none
    */
-  public record Claim(int milliCpus, int priority, String submitter, String job) {
+  public record Claim(int milliCpus, long memoryBytes, int priority, String submitter, String job) {
     /** No processors, and the default priority. */
-    public static final Claim NONE = new Claim(0, 0, "", "");
+    public static final Claim NONE = new Claim(0, 0, 0, "", "");
   }
 
   /**

@@ -16,6 +16,7 @@ public enum Feature {
   IMAGE_VOLUMES("0.5.0", "a program whose image has volumes"),
   ALLOWED_KILLS("0.5.0", "a task that allows killed processes"),
   OWN_SANDBOXES("0.5.0", "a batch size of 1"),
+  TASK_MEMORY("0.5.0", "a task with its own memory"),
   ;
 
   private final String since;

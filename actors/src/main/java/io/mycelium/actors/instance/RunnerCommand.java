@@ -34,6 +34,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param adoption null if the attempt must end with its node's incarnation
    * @param settings the live settings of its job or run; null for the current ones
    * @param sharesSandbox whether it may run in a sandbox that other items of its lane have used
+   * @param memoryBytes the memory of its program; 0 for what its release declares
    */
   record Start(
       Lease lease,
@@ -52,7 +53,8 @@ public sealed interface RunnerCommand extends WireMessage {
       boolean batch,
       @Added @Nullable AdoptionTerms adoption,
       @Nullable Map<String, String> settings,
-      boolean sharesSandbox)
+      boolean sharesSandbox,
+      long memoryBytes)
       implements RunnerCommand {
     /** Copies the lists. */
     public Start {
@@ -69,7 +71,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       this(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false, Lane.NONE,
-          false, null, null, false);
+          false, null, null, false, 0);
     }
 
     /** The run of a resident that a worker without a link starts by itself. */
@@ -82,7 +84,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       return new Start(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, offlineMs, false, true,
-          Lane.NONE, false, null, null, false);
+          Lane.NONE, false, null, null, false, 0);
     }
   }
 

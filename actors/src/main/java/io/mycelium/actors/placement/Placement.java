@@ -13,11 +13,13 @@ import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.MemorySize;
 import io.mycelium.distribution.file.StoredFile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -157,6 +159,10 @@ public sealed interface Placement {
               when node.worker() && loads.releases().stream().anyMatch(ReleaseFacts::runsSteps) -> {
             reason = "a worker runs no component that runs steps";
             elsewhere = true;
+          }
+          case Loads.These loads when !allowsMemory(loads.releases().getFirst(), body.work()) -> {
+            reason = whyNotMemory(loads.releases().getFirst(), body.work());
+            missing.add(reason);
           }
           case Loads.These loads -> {
             Optional<String> lack =
@@ -298,16 +304,37 @@ public sealed interface Placement {
             .orElse(Optional.of("has not reported its labels and CPUs yet"));
   }
 
-  /** Why the node could not hold the memory of the task's operation even without other tasks. */
+  /** An operation's own memory is the most that a task may ask for. */
+  private static boolean allowsMemory(ReleaseFacts release, Work work) {
+    Long asked = work.options().memoryBytes();
+    return asked == null
+        || (release.program()
+            && asked <= release.operationBytes().getOrDefault(work.operation(), asked));
+  }
+
+  private static String whyNotMemory(ReleaseFacts release, Work work) {
+    String name = release.component() + "@" + release.version();
+    return release.program()
+        ? "option memory is %s, and the operation '%s' of %s allows %s: ask for less, or raise its 'memory' in component.yaml"
+            .formatted(
+                work.options().options().get("memory"),
+                work.operation(),
+                name,
+                MemorySize.text(release.operationBytes().getOrDefault(work.operation(), 0L)))
+        : "option memory is for programs, and %s is none: leave it out".formatted(name);
+  }
+
+  /** Why the node could not hold the memory of the task's program even without other tasks. */
   private static Optional<String> tooSmall(
       NodeId node, NetworkTask body, ReleaseFacts release, FleetView view) {
-    long bytes = release.operationBytes().getOrDefault(body.work().operation(), 0L);
+    long declared = release.operationBytes().getOrDefault(body.work().operation(), 0L);
+    long bytes = Objects.requireNonNullElse(body.work().options().memoryBytes(), declared);
     return view.capabilities()
         .offerOf(node)
         .filter(offer -> offer.neverFits(bytes))
         .map(
             offer ->
-                "has %d MiB for the programs of tasks, needed are %d: lower the operation's 'memory' in component.yaml, or raise mycelium.programs.total-memory"
+                "has %d MiB for the programs of tasks, needed are %d: lower the task's --memory or the operation's 'memory' in component.yaml, or raise mycelium.programs.total-memory"
                     .formatted(offer.maxTaskBytes() >> 20, Math.ceilDiv(bytes, 1 << 20)));
   }
 

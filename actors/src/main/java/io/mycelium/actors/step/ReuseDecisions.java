@@ -95,6 +95,7 @@ public final class ReuseDecisions {
     return waits(task)
         && !(its.requirements().equals(work.requirements())
             && its.options().where().equals(work.options().where())
+            && Objects.equals(its.options().memoryBytes(), work.options().memoryBytes())
             && its.options().milliCpus() == work.options().milliCpus());
   }
 

@@ -9,6 +9,7 @@ import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.lifecycle.Lease;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Sends a task's commands to the runner of its attempt, once the lease on it is granted. */
@@ -68,7 +69,8 @@ final class RunnerClient {
             work.options().batch() != null,
             ports.adoptionRules().terms(running),
             baseline == null ? null : baseline.settings(),
-            !running.order().lane().job().isEmpty() && work.options().ownSandbox() == null));
+            !running.order().lane().job().isEmpty() && work.options().ownSandbox() == null,
+            Objects.requireNonNullElse(work.options().memoryBytes(), 0L)));
   }
 
   /** Repeats the order that resumes an adopted attempt, which a recovery may have left unsent. */

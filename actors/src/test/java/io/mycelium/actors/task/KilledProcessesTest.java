@@ -58,7 +58,8 @@ final class KilledProcessesTest {
   @Test
   void task_thatAllowsIt_orIsAStepOfARun_succeeds() {
     Scheduling allowed =
-        new Scheduling(0, 0, null, List.of(), 0, List.of(), 2, null, null, null, null, true, null);
+        new Scheduling(
+            0, 0, null, List.of(), 0, List.of(), 2, null, null, null, null, true, null, null);
     NetworkTask body = Tasks.search(Tasks.work("search").with(allowed.unbatched().immediate()));
 
     assertThat(end(body, Tasks.CAUSE)).isInstanceOf(TaskEvent.Succeeded.class);

@@ -138,7 +138,8 @@ class TaskMessagesTest {
                 true,
                 new AdoptionTerms(Duration.ofMinutes(1), "a1"),
                 null,
-                true),
+                true,
+                0),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

@@ -239,6 +239,7 @@ public final class Tasks {
                     items.apply("lost-after").map(Duration::parse).findFirst().orElse(null),
                     null,
                     null,
+                    null,
                     null)));
   }
 

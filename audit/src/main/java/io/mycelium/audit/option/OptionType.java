@@ -4,6 +4,7 @@ import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.bundle.MemorySize;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,6 +104,35 @@ public interface OptionType<T> {
         throw new IllegalArgumentException(
             "option %s='%s' is not an integer".formatted(option, text), e);
       }
+    }
+  }
+
+  /** The memory of a program, with a unit. */
+  record Memory() implements OptionType<Long> {
+    @Override
+    public Long parse(String option, String text) {
+      long bytes;
+      try {
+        bytes = MemorySize.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("option %s: %s".formatted(option, e.getMessage()), e);
+      }
+      if (bytes < 1 << 20) {
+        throw new IllegalArgumentException(
+            "option %s is '%s'; give %s, with a unit, such as 512M or 8G"
+                .formatted(option, text, limit()));
+      }
+      return bytes;
+    }
+
+    @Override
+    public String text(Long bytes) {
+      return MemorySize.text(bytes);
+    }
+
+    @Override
+    public String limit() {
+      return "at least 1 MiB";
     }
   }
 

@@ -57,9 +57,9 @@ public final class TaskOptionTable {
           .withFlag("--requires", "CAPABILITY")
           .withHelp("Capabilities that the node must have; 'describe node' lists them.", "sandbox");
 
-  static final TaskOption<Long> MEMORY =
+  static final TaskOption<Long> FREE_MEMORY =
       option("memory-bytes", new ByteCount(), work -> work.requirements().memoryBytes())
-          .withHelp("The free memory to have beyond what the component declares.", "1000000");
+          .withHelp("The free heap to have beyond what a Java component declares.", "1000000");
 
   static final TaskOption<Duration> TIME_LIMIT =
       option(
@@ -121,6 +121,15 @@ public final class TaskOptionTable {
       option("cpus", new Processors(), work -> work.options().milliCpus())
           .withFlag("--cpus", "N")
           .withHelp("The processors to reserve on the node, such as 2 or 0.5.", "0.5")
+          .withFact();
+
+  static final TaskOption<Long> MEMORY =
+      option("memory", new OptionType.Memory(), work -> work.options().memoryBytes())
+          .withFeature(Feature.TASK_MEMORY)
+          .withFlag("--memory", "SIZE")
+          .withHelp(
+              "The memory of a program, such as 512M or 8G: reserved on the node, and the limit of each attempt.",
+              "512MiB")
           .withFact();
 
   static final TaskOption<List<String>> WHERE =
@@ -204,7 +213,8 @@ public final class TaskOptionTable {
         LOST_AFTER.read(options).orElse(null),
         null,
         ALLOW_KILLED.read(options).filter(on -> on).orElse(null),
-        BATCH.read(options).filter(items -> items == 1).map(_ -> true).orElse(null));
+        BATCH.read(options).filter(items -> items == 1).map(_ -> true).orElse(null),
+        MEMORY.read(options).orElse(null));
   }
 
   /** The work with these options; refuses wrong values, and ignores unknown names. */
@@ -214,7 +224,7 @@ public final class TaskOptionTable {
         operation,
         input,
         new Work.Requirements(
-            MEMORY.read(options).orElse(0L),
+            FREE_MEMORY.read(options).orElse(0L),
             ZONE.read(options).orElse(null),
             NODE.read(options).orElse(null),
             NOT_ON.read(options).orElse(List.of()),

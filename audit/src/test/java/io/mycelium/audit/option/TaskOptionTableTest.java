@@ -73,6 +73,7 @@ class TaskOptionTableTest {
           """
           retries      | 101  | option retries is '101'; give a whole number from 0 to 100
           memory-bytes | much | option memory-bytes='much' is not an integer
+          memory       | 8    | option memory is '8'; give at least 1 MiB, with a unit, such as 512M or 8G
           on-cut-off   | go   | option on-cut-off='go' is not a duration like PT30S or 30s
           offline      | 29s  | offline is 29s; give a time from 30 s to 365 days
           at           | +2h  | option at is '+2h'; give a time with its offset, like 2027-01-01T03:00:00Z

@@ -1,7 +1,9 @@
 package io.mycelium.cli.task;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.MemorySize;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
@@ -45,6 +47,10 @@ record Reproduction(Task task, Manifest manifest, List<Image> images, byte[] inp
 
   /** The memory of an attempt; 0 for the node's default. */
   long declaredMemoryBytes() {
+    JsonNode asked = task.json().path("facts").path("memory");
+    if (asked.isTextual()) {
+      return MemorySize.parse(asked.asText());
+    }
     long own = operation().spec().memoryBytes();
     return own == 0 ? manifest.memoryBytes() : own;
   }

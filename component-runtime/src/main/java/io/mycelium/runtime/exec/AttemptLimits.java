@@ -140,7 +140,7 @@ final class AttemptLimits {
           .formatted(slot.node().processes().files());
     }
     return status == KILLED || OUT_OF_MEMORY.matcher(lastLine).find()
-        ? ", perhaps at its limit of %s ('memory' in component.yaml)"
+        ? ", perhaps at its limit of %s ('memory' in component.yaml, or --memory)"
             .formatted(mebibytes(slot.memoryBytes()))
         : "";
   }
@@ -148,7 +148,7 @@ final class AttemptLimits {
   private AttemptException overMemory(String what) {
     return new AttemptException(
         MEMORY,
-        "%s, the limit is %s: raise 'memory' in component.yaml"
+        "%s, the limit is %s: raise 'memory' in component.yaml, or the task's --memory"
             .formatted(what, mebibytes(slot.memoryBytes())));
   }
 

@@ -47,7 +47,7 @@ final class KeptSandboxes {
   private Deadline nextTry = Deadline.after(Duration.ZERO);
 
   /** The items that may follow each other in a sandbox. */
-  record Key(String submitter, String job, String operation) {}
+  record Key(String submitter, String job, String operation, long memoryBytes) {}
 
   record Kept(SharedSandbox sandbox, SandboxFolders folders, Deadline age) {}
 
@@ -103,7 +103,7 @@ final class KeptSandboxes {
         return;
       }
       AttemptSpec.Claim claim = attempt.options().claim();
-      key = new Key(claim.submitter(), claim.job(), attempt.operation());
+      key = new Key(claim.submitter(), claim.job(), attempt.operation(), claim.memoryBytes());
       Kept kept = take(key);
       if (kept != null && (kept.age().isOver() || !kept.sandbox().isIntact())) {
         end(kept.sandbox(), kept.folders().home());

@@ -112,7 +112,7 @@ final class ProgramQueue {
   private String obstacle(long memoryBytes) {
     String total = mebibytes(settings.totalMemoryBytes());
     if (memoryBytes > settings.totalMemoryBytes()) {
-      return "its operation asks for %s, and the programs of this node have %s: lower 'memory' in component.yaml, or raise mycelium.programs.total-memory"
+      return "it asks for %s, and the programs of this node have %s: lower the task's --memory or 'memory' in component.yaml, or raise mycelium.programs.total-memory"
           .formatted(mebibytes(memoryBytes), total);
     }
     return promised() >= maxRunning

@@ -79,13 +79,15 @@ final class ProgramSlot implements LoadedSlot {
      */
     Parts of(AttemptSpec attempt, List<ImageTree> its) {
       OperationSpec own = program.specOf(attempt.operation());
+      long asked = attempt.options().claim().memoryBytes();
+      long declared = own.memoryBytes() > 0 ? own.memoryBytes() : memoryBytes;
       return new Parts(
           node,
           request,
           program,
           files,
           trees,
-          own.memoryBytes() > 0 ? own.memoryBytes() : memoryBytes,
+          asked > 0 ? asked : declared,
           attempt.isCheck() ? OperationSpec.NONE : own,
           sandbox,
           names,

@@ -361,7 +361,7 @@ final class ProgramFixture implements AutoCloseable {
             case AttemptUpdate.Status _, AttemptUpdate.Checked _, AttemptUpdate.Declared _ -> {}
           }
         };
-    var claim = new AttemptSpec.Claim(milliCpus, 0, submitter, job);
+    var claim = new AttemptSpec.Claim(milliCpus, 0, 0, submitter, job);
     var terms = new AttemptSpec.Adoption(logged != null, continuation, lostAfter);
     AttemptSpec attempt =
         new AttemptSpec(
@@ -381,7 +381,7 @@ final class ProgramFixture implements AutoCloseable {
                 : new Adoptable(root.resolve("fleet/leases"), pause, pause, 0, log::size),
             items.isEmpty() ? null : _ -> nextItem());
     if (provedShort) {
-      ((ProgramSlot) slot).kept().endedShort(new KeptSandboxes.Key(submitter, job, "run"), null);
+      ((ProgramSlot) slot).kept().endedShort(new KeptSandboxes.Key(submitter, job, "run", 0), null);
     }
     return new Attempt(slot.run(attempt), folders, log, progress, usedState);
   }

@@ -34,6 +34,11 @@ public final class MemorySize {
     return bytes.longValue();
   }
 
+  /** The exact size, in MiB if that is a whole number. Stored digests of tasks depend on it. */
+  public static String text(long bytes) {
+    return bytes % (1 << 20) == 0 ? (bytes >> 20) + "MiB" : Long.toString(bytes);
+  }
+
   private static BigDecimal unit(String unit, String text) {
     if (unit.matches("b?|bytes?")) {
       return BigDecimal.ONE;

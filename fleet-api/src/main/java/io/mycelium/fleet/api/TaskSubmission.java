@@ -103,6 +103,11 @@ public record TaskSubmission(
     return withOption("cpus", Double.toString(cpus));
   }
 
+  /** The same task, whose program reserves this much memory on its node, and may use no more. */
+  public TaskSubmission withMemory(long bytes) {
+    return withOption("memory", Long.toString(bytes));
+  }
+
   /** The same task, which does not start before this time. */
   public TaskSubmission at(Instant time) {
     return withOption("at", time.toString());

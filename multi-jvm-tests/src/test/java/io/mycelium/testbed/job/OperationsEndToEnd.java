@@ -32,6 +32,8 @@ final class OperationsEndToEnd {
           sources: [share.sh]
           memory: 24 MiB
           outputs: [share]
+        hold:
+          command: [bash, -c, 'echo $MYCELIUM_MEMORY_BYTES; x=$(head -c 30000000 /dev/zero | tr "\\0" x); sleep $MYCELIUM_INPUT_SECONDS']
       """;
 
   @RegisterExtension static final FleetExtension FLEET = FleetExtension.of(FleetPlan.aFleet());
@@ -74,6 +76,19 @@ final class OperationsEndToEnd {
     }
   }
 
+  @Test
+  void memoryOption_isTheLimitOfTheAttempt_withinThoseOfOperationAndNode() throws IOException {
+    publish("sized", 16, "");
+    write("lines", "1\n2\n");
+
+    assertThat(done("run sized hold seconds=0 --memory 300M")).contains("314572800");
+    assertThat(refused("run sized hold seconds=100 --memory 8M"))
+        .contains("memory-limit", "the limit is 8 MiB");
+    done("run sized share --memory 20M --each-line WORK/lines --output-dir WORK/sized-items");
+    assertThat(work.resolve("sized-items/line-2/share")).hasContent("1 20971520 share.sh");
+    assertThat(refused("run sized share --memory 25M")).contains("is 25MiB", "allows 24MiB");
+  }
+
   private void publish(String component, int mebibytes, String comment) throws IOException {
     write(
         component + "/component.yaml",
@@ -91,11 +106,16 @@ final class OperationsEndToEnd {
   }
 
   private String done(String command) {
-    return fleet
-        .verbs()
-        .done(
-            Stream.of(command.split(" "))
-                .map(word -> word.replace("WORK", work.toString()))
-                .toArray(String[]::new));
+    return fleet.verbs().done(words(command));
+  }
+
+  private String refused(String command) {
+    return fleet.verbs().refused(words(command));
+  }
+
+  private String[] words(String command) {
+    return Stream.of(command.split(" "))
+        .map(word -> word.replace("WORK", work.toString()))
+        .toArray(String[]::new);
   }
 }

@@ -104,7 +104,7 @@ export function taskView(id) {
     logFirst && log,
     facts(['Submitted by', task.principal], ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
       ['Failure code', task.code], ['Requires', task.requires?.join(', ')], ['Where', task.where?.join(', ')],
-      ['CPUs', task.cpus], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
+      ['CPUs', task.cpus], ['Memory', task.memory], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
       ['Not before', task.at && localTime(Date.parse(task.at))], ['After', task.after && commas(task.after.map(taskLink))],
       ['After job', task['after-job'] && jobLink(task['after-job'])],
       ['Adoptions', task.adoptions > 0 && task.adoptions], ['Lost after', task['lost-after']],

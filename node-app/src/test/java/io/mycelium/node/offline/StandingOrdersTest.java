@@ -64,7 +64,8 @@ class StandingOrdersTest {
             false,
             null,
             null,
-            false),
+            false,
+            0),
         false);
   }
 

@@ -39,7 +39,11 @@ final class RunnerMessages {
                 ? own.resident()
                 : "",
             new AttemptSpec.Claim(
-                start.milliCpus(), start.priority(), start.lane().submitter(), start.lane().job()),
+                start.milliCpus(),
+                start.memoryBytes(),
+                start.priority(),
+                start.lane().submitter(),
+                start.lane().job()),
             start.settings(),
             adoption(start));
     return AttemptSpec.of(

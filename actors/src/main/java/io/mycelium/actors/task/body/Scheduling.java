@@ -5,6 +5,7 @@ import io.mycelium.actors.capability.Labels;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.bundle.MemorySize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param baseline set by a job or a run, not by a user; null if each attempt takes what is current
  * @param allowKilled true if it succeeds although leftover processes were killed; else null
  * @param ownSandbox true after a batch size of 1, with which no item shares a sandbox; else null
+ * @param memoryBytes the memory of each attempt of a program; null for what its release declares
  */
 public record Scheduling(
     int retries,
@@ -49,7 +51,8 @@ public record Scheduling(
     @Added @Nullable Duration lostAfter,
     @Added @Nullable Baseline baseline,
     @Added @Nullable Boolean allowKilled,
-    @Added @Nullable Boolean ownSandbox) {
+    @Added @Nullable Boolean ownSandbox,
+    @Added @Nullable Long memoryBytes) {
   /** The highest priority; its negative is the lowest. */
   public static final int MAX_PRIORITY = 100;
 
@@ -90,7 +93,9 @@ public record Scheduling(
       List<TaskId> after,
       int milliCpus,
       List<String> where) {
-    this(retries, priority, at, after, milliCpus, where, null, null, null, null, null, null, null);
+    this(
+        retries, priority, at, after, milliCpus, where, null, null, null, null, null, null, null,
+        null);
   }
 
   private static TaskId predecessor(String job) {
@@ -164,7 +169,8 @@ public record Scheduling(
         lostAfter,
         draft.baseline,
         allowKilled,
-        ownSandbox);
+        ownSandbox,
+        memoryBytes);
   }
 
   /** The options that a copy may change. */
@@ -192,6 +198,7 @@ public record Scheduling(
     set.put("reuse", reuse == null ? "" : reuse.toString());
     set.put("lost-after", lostAfter == null ? "" : lostAfter.toString());
     set.put("allow-killed", allowKilled == null ? "" : allowKilled.toString());
+    set.put("memory", memoryBytes == null ? "" : MemorySize.text(memoryBytes));
     set.values().removeIf(String::isEmpty);
     return set;
   }

@@ -228,7 +228,8 @@ class TaskRunnerTest {
             false,
             null,
             null,
-            false));
+            false,
+            0));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
     slot.end(1, AttemptResult.failed("no account of Ada"));
@@ -313,7 +314,8 @@ class TaskRunnerTest {
               false,
               null,
               null,
-              false));
+              false,
+              0));
     }
     holder.receiveSeveralMessages(3);
 
@@ -435,7 +437,8 @@ class TaskRunnerTest {
         false,
         new AdoptionTerms(null, token),
         null,
-        false);
+        false,
+        0);
   }
 
   private void startReserving(long attempt) {
@@ -458,7 +461,8 @@ class TaskRunnerTest {
             false,
             null,
             null,
-            false));
+            false,
+            0));
     assertThat(holder.expectMessageClass(RunnerReport.Progress.class).queued()).isTrue();
   }
 
