@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param components the programs that may ask for it
  * @param driver what programs get with a device
  * @param exclusive whether only one attempt on the machine may have the device at a time
+ * @param samePath whether programs also see a folder at its path on the machine
  */
 public record HostOffer(
     Kind kind,
@@ -28,7 +29,8 @@ public record HostOffer(
     boolean writable,
     List<ComponentId> components,
     Driver driver,
-    boolean exclusive) {
+    boolean exclusive,
+    boolean samePath) {
   private static final int FILE_TYPE = 0170000;
   private static final int CHARACTER_DEVICE = 0020000;
 
@@ -88,7 +90,7 @@ public record HostOffer(
   /** A path of an offer, and how the kernel has resolved it. */
   record Part(Kind kind, Path path, HostPath found) {}
 
-  /** Refuses a malformed name, a relative path, and an offer to nobody. */
+  /** Refuses a malformed name, an offer to nobody, and a path that is relative or is taken. */
   public HostOffer {
     SandboxSpec.checkNames(List.of(name));
     if (!path.isAbsolute() || components.isEmpty()) {
@@ -96,12 +98,18 @@ public record HostOffer(
     }
     path = path.normalize();
     components = List.copyOf(components);
+    Optional<Path> hidden = samePath ? OfferMounts.hiddenBy(path) : Optional.empty();
+    if (hidden.isPresent()) {
+      throw new IllegalArgumentException(
+          "with same-path, %s would hide the sandbox's own %s: offer another folder, or leave same-path out"
+              .formatted(path, hidden.get()));
+    }
   }
 
   /** An offer of one path, which any number of attempts may have. */
   public HostOffer(
       Kind kind, String name, Path path, boolean writable, List<ComponentId> components) {
-    this(kind, name, path, writable, components, Driver.NONE, false);
+    this(kind, name, path, writable, components, Driver.NONE, false, false);
   }
 
   /** The capabilities that a node needs for a release. */
@@ -249,11 +257,16 @@ public record HostOffer(
     return "mycelium.programs.%s.%s".formatted(kind.key(), name);
   }
 
+  /** Where every program that asks for the offer sees it. */
+  Path namedPlace() {
+    return Path.of("/mycelium", kind.key(), name);
+  }
+
   /** Bubblewrap's words for the offer, whose path leads to this file. */
-  List<String> mount(Path real) {
+  List<String> mount(Path real, Path at) {
     return List.of(
         kind == Kind.DEVICES ? "--dev-bind" : writable ? "--bind" : "--ro-bind",
         real.toString(),
-        "/mycelium/%s/%s".formatted(kind.key(), name));
+        at.toString());
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
  * Where a sandbox shows the files of its machine that a program has asked for.
  *
  * @param words bubblewrap's
- * @param places the paths in the sandbox of the device files and library folders
+ * @param places the paths in the sandbox of the device files, the library folders, and the folders
+ *     with {@code same-path}
  * @param libraries those of the library folders alone
  */
 record OfferMounts(List<String> words, List<Path> places, List<Path> libraries) {
@@ -37,12 +39,17 @@ record OfferMounts(List<String> words, List<Path> places, List<Path> libraries) 
   static OfferMounts of(ProgramSlot.Parts slot) throws AttemptException {
     List<String> words = new ArrayList<>();
     List<HostOffer.Part> parts = new ArrayList<>();
+    // Sorted, so that no folder covers a file in it.
+    Map<Path, List<String>> placed = new TreeMap<>();
     List<String> system = slot.images().isEmpty() ? List.of() : OF_PROCESSORS;
     for (HostOffer.Kind kind : HostOffer.Kind.values()) {
       for (String name : kind.askedIn(slot.program().sandbox())) {
         HostOffers.Found found =
             slot.node().sandbox().offers().require(kind, name, slot.request().component());
-        words.addAll(found.offer().mount(found.path().real()));
+        words.addAll(found.offer().mount(found.path().real(), found.offer().namedPlace()));
+        if (found.offer().samePath()) {
+          placed.put(found.offer().path(), atSamePath(slot, found));
+        }
         if (kind == HostOffer.Kind.DEVICES) {
           parts.addAll(found.parts());
           system = found.parts().size() > 1 ? OF_DRIVERS : system;
@@ -50,27 +57,49 @@ record OfferMounts(List<String> words, List<Path> places, List<Path> libraries) 
       }
     }
     words.addAll(systemMounts(system, slot.root().isPresent()));
-    // Sorted, so that no folder covers a file in it.
-    Map<Path, HostOffer.Part> placed = new TreeMap<>();
-    parts.forEach(part -> placed.put(place(slot, part), part));
-    placed.forEach(
-        (at, part) ->
-            words.addAll(
-                List.of(
-                    isLibrary(part) ? "--ro-bind" : "--dev-bind",
-                    part.found().real().toString(),
-                    at.toString())));
+    for (HostOffer.Part part : parts) {
+      Path at = place(slot, part);
+      placed.put(
+          at, Sandbox.mount(isFolder(part) ? "--ro-bind" : "--dev-bind", part.found().real(), at));
+    }
+    placed.values().forEach(words::addAll);
     return new OfferMounts(
         words,
         List.copyOf(placed.keySet()),
         parts.stream()
-            .filter(OfferMounts::isLibrary)
+            .filter(OfferMounts::isFolder)
             .map(part -> place(slot, part))
             .distinct()
             .toList());
   }
 
-  private static boolean isLibrary(HostOffer.Part part) {
+  /** The folder of the sandbox that a folder mounted at this path would cover or lie in. */
+  static Optional<Path> hiddenBy(Path path) {
+    Stream<Path> closed =
+        Stream.concat(RESERVED.stream(), Stream.of("/dev", "/etc"))
+            .map(Path::of)
+            .filter(each -> path.startsWith(each) || each.startsWith(path));
+    Stream<Path> covered =
+        Stream.concat(
+                Stream.of(ProgramFolders.SANDBOXED.temporary()),
+                Sandbox.SYSTEM.stream()
+                    .flatMap(each -> Stream.of(Path.of(each), Path.of("/usr", each))))
+            .filter(each -> each.startsWith(path));
+    return Stream.concat(closed, covered).findFirst();
+  }
+
+  private static List<String> atSamePath(ProgramSlot.Parts slot, HostOffers.Found found)
+      throws AttemptException {
+    HostOffer offer = found.offer();
+    if (!hasMountPoint(slot, found.parts().getFirst())) {
+      throw AttemptException.notStarted(
+          "%s can't be at %s, since the image has a link or a file on the way there, or is read-only and lacks that folder: build the image with the folder"
+              .formatted(offer.setting(), offer.path()));
+    }
+    return offer.mount(found.path().real(), offer.path());
+  }
+
+  private static boolean isFolder(HostOffer.Part part) {
     return part.kind() == HostOffer.Kind.FOLDERS;
   }
 
@@ -107,7 +136,7 @@ record OfferMounts(List<String> words, List<Path> places, List<Path> libraries) 
     return path.startsWith("/dev")
         || path.startsWith(temporary)
         || (root.writable() && root.lacks(path))
-        || (isLibrary(part) && root.hasFolder(path));
+        || (isFolder(part) && root.hasFolder(path));
   }
 
   /** These variables, with the library folders after the program's own. */

@@ -77,7 +77,8 @@ final class DeviceMountsTest {
             false,
             List.of(ProgramFixture.DEMO),
             driver,
-            true);
+            true,
+            false);
     ProgramFixture made =
         new ProgramFixture(
             folder.resolve("node"),

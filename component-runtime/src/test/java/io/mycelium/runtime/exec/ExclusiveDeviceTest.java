@@ -121,6 +121,6 @@ final class ExclusiveDeviceTest extends SupervisedPrograms {
   private static HostOffer exclusive(String name, Path path) {
     List<ComponentId> users = List.of(new ComponentId("user"));
     return new HostOffer(
-        HostOffer.Kind.DEVICES, name, path, false, users, HostOffer.Driver.NONE, true);
+        HostOffer.Kind.DEVICES, name, path, false, users, HostOffer.Driver.NONE, true, false);
   }
 }

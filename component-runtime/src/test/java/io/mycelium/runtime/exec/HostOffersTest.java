@@ -51,7 +51,8 @@ final class HostOffersTest {
     link("data", "disk/up/disk/./data");
     assertThat(inspect(offer("data", false)).problem()).contains("through a link", real.toString());
     HostOffer named = new HostOffer(FOLDERS, "data", real, false, List.of(DEMO));
-    assertThat(named.mount(of(named).require(FOLDERS, "data", DEMO).path().real()))
+    assertThat(
+            named.mount(of(named).require(FOLDERS, "data", DEMO).path().real(), named.namedPlace()))
         .containsExactly("--ro-bind", real.toString(), "/mycelium/folders/data");
   }
 
@@ -111,7 +112,8 @@ final class HostOffersTest {
   private HostOffer device(String other, String library) {
     var driver =
         new HostOffer.Driver(List.of(folder.resolve(other)), List.of(folder.resolve(library)));
-    return new HostOffer(DEVICES, "gpu", Path.of("/dev/null"), false, List.of(DEMO), driver, false);
+    return new HostOffer(
+        DEVICES, "gpu", Path.of("/dev/null"), false, List.of(DEMO), driver, false, false);
   }
 
   @Test

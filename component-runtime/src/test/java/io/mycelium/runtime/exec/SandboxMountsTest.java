@@ -372,6 +372,54 @@ final class SandboxMountsTest {
     assertThatThrownBy(() -> node.unpacker()).hasMessageContaining("may not unpack");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void folder_withSamePath_isAlsoAtItsPath_andWritableOnlyIfOffered(boolean inImage)
+      throws IOException {
+    Path top = temporary.resolve("a share");
+    Path inner = Files.createDirectories(top.resolve("data/out"));
+    Files.writeString(top.resolve("data/in"), "read");
+    Path plain = Files.createDirectory(top.resolve("plain"));
+    open(
+        PATH,
+        atSamePath("out", inner, true),
+        atSamePath("data", top.resolve("data"), false),
+        new HostOffer(HostOffer.Kind.FOLDERS, "plain", plain, true, List.of(ProgramFixture.DEMO)));
+    if (inImage) {
+      var _ = node.image(tree);
+    }
+    node.sandbox = new SandboxSpec("", Map.of(), List.of("out", "plain", "data"), List.of(), null);
+
+    String script =
+        "cd '%s'; echo *; grep . data/in >data/out/a; echo >data/b; grep . /mycelium/folders/out/a"
+            .formatted(top);
+    assertThat(node.run(script).text()).isEqualTo("data\nread\n");
+    assertThat(inner.resolve("a")).hasContent("read");
+    assertThat(inner.resolveSibling("b")).doesNotExist();
+  }
+
+  @Test
+  void samePath_throughALinkOfTheImage_isRefused() throws IOException {
+    Path data = Path.of("/var/lib");
+    Files.createSymbolicLink(tree.resolve("var"), Path.of("bin"));
+    open(PATH, atSamePath("data", data, false));
+    var _ = node.image(tree);
+    node.sandbox = new SandboxSpec("", Map.of(), List.of("data"), List.of(), null);
+    assertThat(node.run("echo started").text()).contains("folders.data can't be at /var/lib");
+  }
+
+  private static HostOffer atSamePath(String name, Path path, boolean writable) {
+    return new HostOffer(
+        HostOffer.Kind.FOLDERS,
+        name,
+        path,
+        writable,
+        List.of(ProgramFixture.DEMO),
+        HostOffer.Driver.NONE,
+        false,
+        true);
+  }
+
   private HostOffer offer(String name, boolean writable) {
     return new HostOffer(
         HostOffer.Kind.FOLDERS, name, folder.resolve(name), writable, List.of(ProgramFixture.DEMO));

@@ -47,7 +47,8 @@ abstract class SupervisedPrograms {
             false,
             List.of(ProgramFixture.DEMO),
             HostOffer.Driver.NONE,
-            true);
+            true,
+            false);
     return new ProgramFixture(
         root, ProgramSettings.Mode.REQUIRED, System.getenv("PATH"), Confinement.none(""), gpu);
   }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /** The folders and devices that a machine offers to programs. Only its own file can name them. */
 public final class HostOfferSettings {
   private static final String FORM =
-      "write it like { path = \"/srv/data\", components = [NAME] }, for a folder also with writable = true, and for a device with other-paths = [...], libraries = [...] or exclusive = true";
+      "write it like { path = \"/srv/data\", components = [NAME] }, for a folder also with writable = true or same-path = true, and for a device with other-paths = [...], libraries = [...] or exclusive = true";
 
   private HostOfferSettings() {}
 
@@ -40,7 +40,7 @@ public final class HostOfferSettings {
     for (String key : offer.root().keySet()) {
       if (!key.matches(
           kind == HostOffer.Kind.FOLDERS
-              ? "path|components|writable"
+              ? "path|components|writable|same-path"
               : "path|components|other-paths|libraries|exclusive")) {
         throw new IllegalArgumentException("'%s' is unknown".formatted(key));
       }
@@ -49,10 +49,15 @@ public final class HostOfferSettings {
         kind,
         name,
         Path.of(offer.getString("path")),
-        offer.hasPath("writable") && offer.getBoolean("writable"),
+        flag(offer, "writable"),
         offer.getStringList("components").stream().map(ComponentId::new).toList(),
         new HostOffer.Driver(paths(offer, "other-paths"), paths(offer, "libraries")),
-        offer.hasPath("exclusive") && offer.getBoolean("exclusive"));
+        flag(offer, "exclusive"),
+        flag(offer, "same-path"));
+  }
+
+  private static boolean flag(Config offer, String key) {
+    return offer.hasPath(key) && offer.getBoolean(key);
   }
 
   private static List<Path> paths(Config offer, String key) {

@@ -52,11 +52,42 @@ final class HostOfferSettingsTest {
                 false,
                 List.of(new ComponentId("a")),
                 driver,
-                true));
+                true,
+                false));
     assertThatThrownBy(() -> gpu("other-paths = [b]"))
         .hasMessageContainingAll("devices.gpu", "'b' is no absolute");
     assertThatThrownBy(() -> gpu("libraries = [\"/a:/b\"]"))
         .hasMessageContaining("/a:/b may not have ':'");
+  }
+
+  private static List<HostOffer> atSamePath(String path) {
+    return HostOfferSettings.from(
+        ConfigFactory.parseString(
+                "mycelium.programs.folders.a { path = \"%s\", components = [a], same-path = true }"
+                    .formatted(path))
+            .withFallback(ConfigFactory.load()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/data", "/home", "/tmp/work", "/usr/local/data", "/opt/data"})
+  void folder_mayBeAtTheSamePath(String path) {
+    assertThat(atSamePath(path)).singleElement().matches(HostOffer::samePath);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/, /mycelium",
+    "/srv/../tmp, /tmp",
+    "/usr, /usr",
+    "/usr/lib, /usr/lib",
+    "/etc/a, /etc",
+    "/opt, /opt/env",
+    "/mycelium/inputs, /mycelium",
+    "/dev/shm/a, /dev/shm"
+  })
+  void samePath_thatHidesAFolderOfTheSandbox_isRefused(String path, String hidden) {
+    assertThatThrownBy(() -> atSamePath(path))
+        .hasMessageContainingAll("folders.a", "would hide the sandbox's own " + hidden + ":");
   }
 
   @ParameterizedTest
