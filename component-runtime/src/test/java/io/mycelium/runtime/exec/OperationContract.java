@@ -69,7 +69,7 @@ abstract class OperationContract {
     assertThat(second.text()).isEqualTo("second\n");
 
     node.spec = new OperationSpec(null, 1L << 40, false, List.of());
-    assertThat(node.run("").progress().getFirst()).contains("lower 'memory'", "have 320 MiB");
+    assertThat(node.run("").progress().getFirst()).contains("--memory or 'memory'", "have 320 MiB");
   }
 
   @Test
