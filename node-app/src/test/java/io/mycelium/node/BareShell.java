@@ -17,7 +17,7 @@ final class BareShell {
   private static final String TOOLS =
       """
       awk bash cat chmod cksum cp cut dirname find flock grep gzip head ln ls md5sum mkdir mktemp mv
-      nice nohup paste readlink rm sed setsid sh sleep sort tail tar tee touch tr wc xargs
+      nice nohup paste readlink rm sed setsid sh sha1sum sleep sort tail tar tee touch tr wc xargs
       """;
 
   private final Path temp;
