@@ -3,7 +3,12 @@ REDISCLI_AUTH="$(cat "$MYCELIUM_SECRETS/password")"
 export REDISCLI_AUTH
 mkdir -p "$MYCELIUM_STATE/mycelium-backup/db"
 
-is_down() { redis-cli -p "$PORT" ping 2>&1 | grep -q 'Connection refused'; }
+is_down() {
+  case "$(redis-cli -p "$PORT" ping 2>&1)" in
+    *'Connection refused'*) return 0 ;;
+    *) return 1 ;;
+  esac
+}
 # The data outlasts the resident. Its files can be copied as long as Redis does not run.
 if is_down; then
   cp -R "$MYCELIUM_STATE/db/." "$MYCELIUM_STATE/mycelium-backup/db" || exit

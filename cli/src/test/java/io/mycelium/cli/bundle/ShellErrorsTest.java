@@ -49,6 +49,23 @@ final class ShellErrorsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "markdown",
+        "node-service",
+        "redis",
+        "sweep/program",
+        "thumbnails",
+        "variants/program",
+        "word-stats/program"
+      })
+  void example_passesTheChecks(String example) throws IOException {
+    try (ProgramFolder read = ProgramFolder.read(Path.of("../examples", example), null)) {
+      assertThat(read.notes()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '~',
       textBlock =
