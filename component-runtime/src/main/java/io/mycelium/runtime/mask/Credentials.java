@@ -25,7 +25,8 @@ public final class Credentials {
   /** Too short a value, a keyword, a variable, a placeholder, a path or the name of a file. */
   private static final Pattern NO_VALUE =
       Pattern.compile(
-          ".{0,3}|(?i:true|false|none|null)|\\$[A-Z_]+(/.*)?|\\$?\\{.*}|<.*>|\\*+|(\\.{0,2}|~)/[a-z._-]+(/.*)?"
+          ".{0,3}|(?i:true|false|none|null)|\\$?\\{.*}|<.*>|\\*+|(\\.{0,2}|~)/[a-z._-]+(/.*)?"
+              + "|['\"]?\\$([A-Z_]+|[A-Z][A-Z\\d]*+_[A-Z\\d_]+|[a-z_]*(password|token|key)|\\{\\w+})(/.*)?['\"]?"
               + "|[\\w./-]+\\.(json|key|pem|txt|ya?ml)");
 
   private static final Pattern TOKEN = Pattern.compile("(Bearer |Basic )?\\p{Graph}{6,}");

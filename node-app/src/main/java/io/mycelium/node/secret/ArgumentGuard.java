@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.FleetFileApi;
 import io.mycelium.fleet.routes.JobsApi;
@@ -17,7 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -39,75 +40,85 @@ public record ArgumentGuard(
         .map(
             route ->
                 Optional.ofNullable(route.operation())
-                    .flatMap(this::checkOf)
+                    .flatMap(ArgumentGuard::checkOf)
                     .map(check -> guarded(route, check))
                     .orElse(route))
         .toList();
   }
 
-  private static Route guarded(Route route, Consumer<JsonNode> check) {
+  private Route guarded(Route route, BiConsumer<SecretArguments, JsonNode> check) {
     return route.with(
         request -> {
-          check.accept(Json.readObject(request.body(), "the body"));
+          check.accept(argumentsOf(request.who()), Json.readObject(request.body(), "the body"));
           return route.handler().handle(request);
         });
   }
 
-  private Optional<Consumer<JsonNode>> checkOf(Operation<?, ?> operation) {
+  /** An accepted name confirms a guess, so a limited token's names are those of its components. */
+  private SecretArguments argumentsOf(Principal caller) {
+    return new SecretArguments(
+        publicNames.get(),
+        secrets.credentials()::areIn,
+        name ->
+            (caller.components().isEmpty() && isTokenName.test(name))
+                || secrets.credentials().hasName(name, caller::mayUse));
+  }
+
+  private static Optional<BiConsumer<SecretArguments, JsonNode>> checkOf(
+      Operation<?, ?> operation) {
     if (operation.equals(SettingsApi.CHANGE_SETTING)) {
-      return Optional.of(body -> checkSetting(body.path("key").asText(), body.path("value")));
+      return Optional.of(
+          (arguments, body) ->
+              checkSetting(arguments, body.path("key").asText(), body.path("value")));
     }
     if (operation.equals(FleetFileApi.APPLY_FLEET) || operation.equals(FleetFileApi.DIFF_FLEET)) {
-      return Optional.of(this::checkFile);
+      return Optional.of(ArgumentGuard::checkFile);
     }
     boolean takesWork =
         List.of(TasksApi.SUBMIT_TASK, TasksApi.SUBMIT_TASKS, JobsApi.STORE_ITEMS)
                 .contains(operation)
             || operation.addedKind().filter(ResourceKind::isWork).isPresent();
-    return takesWork ? Optional.of(this::checkWork) : Optional.empty();
+    return takesWork ? Optional.of(ArgumentGuard::checkWork) : Optional.empty();
   }
 
-  private void checkWork(JsonNode body) {
-    body.path("tasks").forEach(this::checkWork);
+  private static void checkWork(SecretArguments arguments, JsonNode body) {
+    body.path("tasks").forEach(task -> checkWork(arguments, task));
     JsonNode task = body.has("task") ? body.path("task") : body;
     Stream.concat(Stream.of(task), body.path("items").valueStream())
-        .forEach(work -> checkInput(work.path("input-json"), work.path(INPUT)));
+        .forEach(work -> checkInput(arguments, work.path("input-json"), work.path(INPUT)));
   }
 
-  private void checkFile(JsonNode file) {
+  private static void checkFile(SecretArguments arguments, JsonNode file) {
     for (JsonNode section : file) {
       for (JsonNode entry : section) {
-        checkInput(entry.path(INPUT), entry.path("input-base64"));
+        checkInput(arguments, entry.path(INPUT), entry.path("input-base64"));
       }
     }
     for (JsonNode scope : file.path("settings")) {
-      scope.forEachEntry(this::checkSetting);
+      scope.forEachEntry((key, value) -> checkSetting(arguments, key, value));
     }
   }
 
-  private void checkSetting(String key, JsonNode value) {
+  private static void checkSetting(SecretArguments arguments, String key, JsonNode value) {
     int colon = key.indexOf(':');
     if (colon > 0) {
-      check(key.substring(colon + 1), value);
+      check(arguments, key.substring(colon + 1), value);
     }
   }
 
-  private void checkInput(JsonNode json, JsonNode base64) {
-    check(INPUT, json.isTextual() ? SecretArguments.parsed(json.asText()) : json);
+  private static void checkInput(SecretArguments arguments, JsonNode json, JsonNode base64) {
+    check(arguments, INPUT, json.isTextual() ? SecretArguments.parsed(json.asText()) : json);
     if (base64.isTextual()) {
       try {
-        check(INPUT, SecretArguments.parsed(new String(base64.binaryValue(), UTF_8)));
+        check(arguments, INPUT, SecretArguments.parsed(new String(base64.binaryValue(), UTF_8)));
       } catch (IOException _) {
         // The route refuses a field that is not Base64.
       }
     }
   }
 
-  private void check(String name, JsonNode value) {
-    new SecretArguments(
-            publicNames.get(),
-            secrets.credentials()::areIn,
-            isTokenName.or(secrets.credentials()::hasName))
+  private static void check(SecretArguments arguments, String name, JsonNode value) {
+    arguments
         .refusal(name, value)
         .ifPresent(
             refusal -> {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Recognizes the stored secrets that this node has heard of, without asking their store. */
@@ -43,9 +44,11 @@ final class StoredCredentials {
     return known().values().isIn(text.getBytes(UTF_8));
   }
 
-  /** Whether any component has a secret of this name. */
-  synchronized boolean hasName(String name) {
-    return entries.keySet().stream().anyMatch(key -> key.endsWith("/" + name));
+  /** Whether one of some components has a secret of this name. */
+  synchronized boolean hasName(String name, Predicate<String> components) {
+    return entries.keySet().stream()
+        .filter(key -> key.endsWith("/" + name))
+        .anyMatch(key -> components.test(key.substring(0, key.indexOf('/'))));
   }
 
   private synchronized Known known() {

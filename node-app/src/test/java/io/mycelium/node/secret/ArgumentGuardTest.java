@@ -41,6 +41,7 @@ final class ArgumentGuardTest {
   private final Set<String> publicNames = new HashSet<>();
   private final MemoryStore store = new MemoryStore();
   private FleetSecrets secrets;
+  private Principal caller = OLGA;
 
   @BeforeEach
   void storeSecrets(@TempDir Path folder) {
@@ -75,7 +76,7 @@ final class ArgumentGuardTest {
           .over(List.of(route))
           .getFirst()
           .handler()
-          .handle(new ApiRequest(Map.of(), Map.of(), json, false, OLGA));
+          .handle(new ApiRequest(Map.of(), Map.of(), json, false, caller));
       return "";
     } catch (ApiException e) {
       return String.valueOf(e.getMessage());
@@ -112,6 +113,7 @@ final class ArgumentGuardTest {
         "users:={\"live_4eC39HqLyjWDarjt\":1}",
         "hosts:={\"https://ada:swordfish@db.example/\":1}",
         "password=ci-bot",
+        "password=$wordfish2",
         "secret=a1b2-c3d4-e5f6",
         "header=Bearer live_4eC39HqLyjWDarjt"
       })
@@ -146,6 +148,10 @@ final class ArgumentGuardTest {
         "password-file=db",
         "password=/run/secrets/db",
         "password=",
+        "password=$VAR",
+        "password=$DB2_PASSWORD",
+        "password=$password",
+        "args:=[\"--password='$VAR'\"]",
         "ask-password=false",
         "credentials=account2.json",
         "url=https://ada@db.example:5432/a@b",
@@ -174,6 +180,18 @@ final class ArgumentGuardTest {
   @Test
   void guessOfAWeakSecret_getsTheSameAnswerAsAWrongGuess() {
     assertThat(run("word=correct-horse")).isEqualTo(run("word=correct-house")).isEmpty();
+  }
+
+  @Test
+  void limitedToken_confirmsNoNameOutsideItsComponents() {
+    caller = new Principal("lena", Role.OPERATOR, List.of("other"), "");
+    assertThat(run("userDataSecret=vm1init2"))
+        .isEqualTo(run("userDataSecret=vm1init3"))
+        .isNotEmpty();
+    assertThat(run("token=ci-bot")).isEqualTo(run("token=ci-bat")).isNotEmpty();
+
+    caller = new Principal("lena", Role.OPERATOR, List.of("app"), "");
+    assertThat(run("userDataSecret=vm1init2")).isEmpty();
   }
 
   @Test
