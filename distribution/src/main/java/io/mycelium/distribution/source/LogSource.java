@@ -1,10 +1,10 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.source.access.Addresses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -34,8 +34,11 @@ public final class LogSource implements AutoCloseable {
   private final @Nullable WebSite site;
   private final boolean isRegistry;
 
-  /** The entity tag of the last file that {@link #readIfChanged} has read without a failure. */
-  private volatile @Nullable String tag;
+  /** The last file that {@link #readIfChanged} has read without a failure. */
+  private volatile @Nullable Seen seen;
+
+  /** A file's entity tag or a snapshot's digest, and the length of a registry's log. */
+  private record Seen(String tag, long bytes) {}
 
   /** Judges the statements of a file, and throws to refuse them. */
   @FunctionalInterface
@@ -118,38 +121,46 @@ public final class LogSource implements AutoCloseable {
 
   private boolean pull(RegistryLog registry, Body body, boolean isFollowing) throws IOException {
     String version = isFollowing ? registry.version().orElse(null) : null;
-    if (version != null && version.equals(tag)) {
+    Seen before = seen;
+    if (before != null && before.tag().equals(version) && registry.endsAt(before.bytes())) {
       return false;
     }
-    Digest file =
+    OciManifest.Blob beginning =
         registry
-            .file()
+            .beginning()
             .orElseThrow(
                 () ->
                     SourceException.answered(
                         NO_LOG, "%s has no %s".formatted(this, StatementFile.NAME)));
-    pull(registry.site(), file, body);
+    long bytes = pull(registry.site(), beginning, body);
     if (isFollowing) {
-      tag = version;
+      seen = version == null ? null : new Seen(version, bytes);
     }
     return true;
   }
 
-  /** Stores a registry's file of the log, unchecked. */
-  void download(Digest file, Path target) throws IOException {
+  /** Stores a registry's log from its beginning to its last part, unchecked. */
+  void download(OciManifest.Blob beginning, Path target) throws IOException {
     try (OutputStream out = Files.newOutputStream(target)) {
-      pull(Objects.requireNonNull(site), file, in -> in.transferTo(out));
+      var _ = pull(Objects.requireNonNull(site), beginning, in -> in.transferTo(out));
     }
   }
 
-  private void pull(WebSite registry, Digest file, Body body) throws IOException {
+  /** Returns the offset up to which the parts were read. */
+  private long pull(WebSite registry, OciManifest.Blob beginning, Body body) throws IOException {
     HttpExchange exchange = new HttpExchange(registry, settings);
-    URI blob = OciRepository.blob(registry, file);
-    receive(exchange, exchange.send(HttpExchange.Request.get(blob, Map.of())), body);
+    RegistryLog.Parts parts = new RegistryLog(registry, exchange).partsFrom(beginning.bytes());
+    URI blob = OciRepository.blob(registry, beginning.digest());
+    receive(
+        exchange,
+        exchange.send(HttpExchange.Request.get(blob, Map.of())),
+        in -> body.read(new SequenceInputStream(in, parts)));
+    return parts.end();
   }
 
   private boolean fetch(HttpExchange exchange, Body body, boolean isFollowing) throws IOException {
-    String known = isFollowing ? tag : null;
+    Seen before = seen;
+    String known = isFollowing && before != null ? before.tag() : null;
     // A cache on the way must not hold back a revocation.
     Map<String, String> headers =
         known == null
@@ -162,7 +173,7 @@ public final class LogSource implements AutoCloseable {
     }
     receive(exchange, answer, body);
     if (isFollowing) {
-      tag = answer.headers().firstValue("ETag").orElse(null);
+      seen = answer.headers().firstValue("ETag").map(tag -> new Seen(tag, 0)).orElse(null);
     }
     return true;
   }

@@ -84,9 +84,8 @@ record OciManifest(Blob bundle, Digest root, @Nullable Blob pieces) {
   }
 
   /** The manifest of an artifact with one layer and the empty configuration. */
-  static byte[] ofOneFile(
-      String type, Map<String, @Nullable Object> layer, Map<String, String> annotations) {
-    return artifact(type, empty(), layer, annotations);
+  static byte[] ofOneFile(String type, Blob file, Map<String, String> annotations) {
+    return artifact(type, empty(), descriptor(type, file), annotations);
   }
 
   private static byte[] artifact(
@@ -105,11 +104,11 @@ record OciManifest(Blob bundle, Digest root, @Nullable Blob pieces) {
   }
 
   /** The descriptor of the empty configuration. */
-  static Map<String, @Nullable Object> empty() {
+  private static Map<String, @Nullable Object> empty() {
     return descriptor(EMPTY_TYPE, Blob.of(EMPTY));
   }
 
-  static Map<String, @Nullable Object> descriptor(String type, Blob blob) {
+  private static Map<String, @Nullable Object> descriptor(String type, Blob blob) {
     Map<String, @Nullable Object> descriptor = new LinkedHashMap<>();
     descriptor.put("mediaType", type);
     descriptor.put("digest", written(blob.digest()));

@@ -70,8 +70,18 @@ final class OciRepository implements BundleTarget {
    */
   static List<BundleAddresses.Place> places(
       ContentLayout layout, WebSite site, HttpExchange exchange) {
-    URI address = manifestAddress(site, layout);
+    URI address = manifestAddress(site, OciManifest.tag(layout));
     HttpResponse<InputStream> response = exchange.send(manifest(address));
+    if (response.statusCode() == 404) {
+      // A publisher gives a bundle its name only after the log has the release.
+      SourceException absent = exchange.refused(response);
+      address = manifestAddress(site, layout.root().hex());
+      response = exchange.send(manifest(address));
+      if (response.statusCode() == 404) {
+        HttpExchange.discard(response.body());
+        throw absent;
+      }
+    }
     if (response.statusCode() != 200) {
       throw exchange.refused(response);
     }
@@ -105,8 +115,8 @@ final class OciRepository implements BundleTarget {
     }
   }
 
-  private static URI manifestAddress(WebSite site, ContentLayout layout) {
-    return site.resolve("manifests/" + OciManifest.tag(layout));
+  private static URI manifestAddress(WebSite site, String tag) {
+    return site.resolve("manifests/" + tag);
   }
 
   static URI blob(WebSite site, Digest digest) {
@@ -115,22 +125,22 @@ final class OciRepository implements BundleTarget {
 
   @Override
   public boolean put(ContentLayout layout, Path file) {
-    Optional<Runnable> tagging = upload(layout, file);
-    tagging.ifPresent(Runnable::run);
-    return tagging.isPresent();
+    return put(layout, file, OciManifest.tag(layout));
   }
 
-  /** Uploads a bundle, and returns the short step that tags it; empty if it is there already. */
-  Optional<Runnable> upload(ContentLayout layout, Path file) {
+  /** Puts a bundle there under a tag; false if it is there already. */
+  boolean put(ContentLayout layout, Path file, String tag) {
     HttpExchange exchange = new HttpExchange(site, settings);
+    URI address = manifestAddress(site, tag);
     try {
       OciManifest.Blob bundle = new OciManifest.Blob(digest(file), Files.size(file));
-      if (isThere(exchange, manifestAddress(site, layout), bundle, layout.root())) {
-        return Optional.empty();
+      if (isThere(exchange, address, bundle, layout.root())) {
+        return false;
       }
       putBlob(exchange, bundle.digest(), BodyPublishers.ofFile(file));
       Optional<byte[]> pieces = PieceFile.list(file, layout, OciManifest.MAX_PIECES_BYTES);
-      return Optional.of(() -> tag(exchange, layout, bundle, pieces));
+      tag(exchange, address, layout, bundle, pieces);
+      return true;
     } catch (IOException e) {
       throw new SourceException("cannot read %s: %s".formatted(file, e), e);
     }
@@ -148,10 +158,11 @@ final class OciRepository implements BundleTarget {
 
   private void tag(
       HttpExchange exchange,
+      URI address,
       ContentLayout layout,
       OciManifest.Blob bundle,
       Optional<byte[]> pieces) {
-    HttpResponse<InputStream> answer = putManifest(exchange, layout, bundle, pieces);
+    HttpResponse<InputStream> answer = putManifest(exchange, address, layout, bundle, pieces);
     if (pieces.isPresent() && MAY_TAKE_NO_LIST.contains(answer.statusCode())) {
       LOG.warn(
           "{} answered {} to {} with a list of its pieces: this registry may take none, so the"
@@ -160,7 +171,7 @@ final class OciRepository implements BundleTarget {
           answer.statusCode(),
           layout.name());
       HttpExchange.discard(answer.body());
-      answer = putManifest(exchange, layout, bundle, Optional.empty());
+      answer = putManifest(exchange, address, layout, bundle, Optional.empty());
     }
     require(exchange, answer, 201);
   }
@@ -168,6 +179,7 @@ final class OciRepository implements BundleTarget {
   /** Puts the manifest there, after its configuration: the list of pieces, or the empty one. */
   private HttpResponse<InputStream> putManifest(
       HttpExchange exchange,
+      URI address,
       ContentLayout layout,
       OciManifest.Blob bundle,
       Optional<byte[]> pieces) {
@@ -177,8 +189,7 @@ final class OciRepository implements BundleTarget {
         new OciManifest(bundle, layout.root(), pieces.map(OciManifest.Blob::of).orElse(null))
             .encoded(layout.name());
     Map<String, String> type = Map.of("Content-Type", OciManifest.MEDIA_TYPE);
-    return exchange.send(
-        new Request("PUT", manifestAddress(site, layout), type, BodyPublishers.ofByteArray(json)));
+    return exchange.send(new Request("PUT", address, type, BodyPublishers.ofByteArray(json)));
   }
 
   /**

@@ -1,8 +1,13 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.api.json.Json;
-import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.source.HttpExchange.Request;
+import io.mycelium.distribution.source.OciManifest.Blob;
+import io.mycelium.distribution.source.RegistryAgreement.Proposal;
+import io.mycelium.distribution.trust.PublicKeySet;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -10,76 +15,152 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tags of the release log and its lock in an OCI repository, which {@code
+ * The tags of the release log in an OCI repository, which {@code
  * docs/reference/bundle-format.md#bundles-in-sources} specifies.
+ *
+ * <p>Each change of the log's file is a <i>part</i>, which is tagged with its offset and never
+ * replaced. The <i>snapshot</i> is a beginning of that file, so that a reader needs few requests. A
+ * late write can only make the snapshot shorter.
  */
-record RegistryLog(WebSite site, HttpExchange exchange) implements RegistryLock.Tags {
+record RegistryLog(WebSite site, HttpExchange exchange) implements RegistryAgreement.Tags {
   private static final String LOG_TYPE = "application/vnd.mycelium.releases";
-  private static final String LOCK_TYPE = "application/vnd.mycelium.lock";
-  private static final String HOLDER = "io.mycelium.holder";
+  private static final String WRITER = "io.mycelium.writer";
+  private static final Pattern OWN_TAG =
+      Pattern.compile("releases\\.(claim|[0-9]+(\\.[0-9]+\\.[a-z]+)?)");
   private static final int MAX_REPEATS = 2;
 
-  /** The digest of the log's file; empty if there is no log. */
-  Optional<Digest> file() {
-    return manifest(StatementFile.NAME).map(this::fileOf);
+  /** The first part is the longest: the root key and a statement, each with its length. */
+  private static final int MAX_PART_BYTES = PublicKeySet.MAX_BYTES + SignedStatement.MAX_BYTES + 16;
+
+  /** The tag of the part that begins at a byte of the log's file. */
+  static String part(long offset) {
+    return "releases." + offset;
   }
 
-  private Digest fileOf(Map<String, @Nullable Object> manifest) {
-    OciManifest.Blob file =
+  /** The snapshot, or else the first part; empty if there is no log. */
+  Optional<Blob> beginning() {
+    return read(StatementFile.NAME).or(() -> read(part(0))).map(Proposal::file);
+  }
+
+  /** The parts from an offset on, each fetched when the one before has been read. */
+  Parts partsFrom(long offset) {
+    return new Parts(this, offset);
+  }
+
+  /** Streams the parts of a log. Closing it fetches no more of them. */
+  static final class Parts extends InputStream {
+    private final RegistryLog log;
+    private long end;
+    private InputStream current = InputStream.nullInputStream();
+
+    private Parts(RegistryLog log, long offset) {
+      this.log = log;
+      this.end = offset;
+    }
+
+    /** The offset after the last part that was fetched. */
+    long end() {
+      return end;
+    }
+
+    @Override
+    public int read() throws IOException {
+      return current().read();
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      return current().read(target, offset, length);
+    }
+
+    private InputStream current() throws IOException {
+      if (current.available() == 0) {
+        byte[] bytes =
+            log.read(part(end)).map(Proposal::file).map(log::content).orElse(new byte[0]);
+        end += bytes.length;
+        current = new ByteArrayInputStream(bytes);
+      }
+      return current;
+    }
+  }
+
+  private byte[] content(Blob part) {
+    URI address = OciRepository.blob(site, part.digest());
+    HttpResponse<InputStream> answer = exchange.send(Request.get(address, Map.of()));
+    if (answer.statusCode() != 200) {
+      throw exchange.refused(answer);
+    }
+    byte[] bytes = exchange.document(answer, MAX_PART_BYTES);
+    if (!Blob.of(bytes).equals(part)) {
+      throw new SourceException("%s does not have its digest".formatted(address));
+    }
+    return bytes;
+  }
+
+  /** A text that changes with the snapshot, if the registry tells one. */
+  Optional<String> version() {
+    HttpResponse<InputStream> answer = head(StatementFile.NAME);
+    return answer.statusCode() == 200
+        ? answer.headers().firstValue("Docker-Content-Digest")
+        : Optional.empty();
+  }
+
+  /** Whether the registry says that no part follows at an offset. */
+  boolean endsAt(long offset) {
+    return head(part(offset)).statusCode() == 404;
+  }
+
+  /** Unlike a GET, this does not count as a pull. */
+  private HttpResponse<InputStream> head(String tag) {
+    HttpResponse<InputStream> answer = exchange.send(request("HEAD", tag));
+    HttpExchange.discard(answer.body());
+    return answer;
+  }
+
+  /** Whether the repository has other tags than those of the log, and no log. */
+  boolean hasOnlyBundles() {
+    return document(Request.get(site.resolve("tags/list"), Map.of()))
+                .map(list -> list.get("tags"))
+                .orElse(null)
+            instanceof List<?> tags
+        && !tags.stream().allMatch(tag -> OWN_TAG.matcher(String.valueOf(tag)).matches())
+        && beginning().isEmpty();
+  }
+
+  @Override
+  public Optional<Proposal> read(String tag) {
+    return document(request("GET", tag)).map(manifest -> proposal(tag, manifest));
+  }
+
+  private Proposal proposal(String tag, Map<String, @Nullable Object> manifest) {
+    Blob file =
         manifest.get("layers") instanceof List<?> layers && layers.size() == 1
             ? OciManifest.blob(LOG_TYPE, layers.getFirst())
             : null;
     if (file == null) {
       throw new SourceException(
           "%s is another artifact than a release log: name another repository"
-              .formatted(address(StatementFile.NAME)));
+              .formatted(address(tag)));
     }
-    return file.digest();
-  }
-
-  /** A text that changes with the log, if the registry tells one. Unlike a GET, this is no pull. */
-  Optional<String> version() {
-    HttpResponse<InputStream> answer = exchange.send(request("HEAD", StatementFile.NAME));
-    HttpExchange.discard(answer.body());
-    return answer.statusCode() == 200
-        ? answer.headers().firstValue("Docker-Content-Digest")
-        : Optional.empty();
-  }
-
-  /** Makes an uploaded file the log. */
-  void setFile(OciManifest.Blob file) {
-    put(
-        StatementFile.NAME,
-        OciManifest.ofOneFile(LOG_TYPE, OciManifest.descriptor(LOG_TYPE, file), Map.of()));
-  }
-
-  /** Whether the repository has other tags than those of the lock, and no log. */
-  boolean hasOnlyBundles() {
-    Set<String> own = Set.of(RegistryLock.CLAIM, RegistryLock.LOCK);
-    return document(Request.get(site.resolve("tags/list"), Map.of()))
-                .map(list -> list.get("tags"))
-                .orElse(null)
-            instanceof List<?> tags
-        && !own.containsAll(tags)
-        && file().isEmpty();
+    return new Proposal(
+        file,
+        manifest.get("annotations") instanceof Map<?, ?> annotations
+                && annotations.get(WRITER) instanceof String writer
+            ? writer
+            : "");
   }
 
   @Override
-  public String read(String tag) {
-    return manifest(tag).map(fields -> fields.get("annotations")).orElse(null)
-                instanceof Map<?, ?> annotations
-            && annotations.get(HOLDER) instanceof String holder
-        ? holder
-        : RegistryLock.FREE;
-  }
-
-  @Override
-  public void write(String tag, String text) {
-    put(tag, OciManifest.ofOneFile(LOCK_TYPE, OciManifest.empty(), Map.of(HOLDER, text)));
+  public void write(String tag, Proposal proposal) {
+    byte[] manifest =
+        OciManifest.ofOneFile(LOG_TYPE, proposal.file(), Map.of(WRITER, proposal.writer()));
+    Map<String, String> type = Map.of("Content-Type", OciManifest.MEDIA_TYPE);
+    Request request = new Request("PUT", address(tag), type, BodyPublishers.ofByteArray(manifest));
+    var _ = OciRepository.require(exchange, exchange.sendOnce(request), 201);
   }
 
   private URI address(String tag) {
@@ -93,10 +174,6 @@ record RegistryLog(WebSite site, HttpExchange exchange) implements RegistryLock.
         address(tag),
         Map.of("Accept", OciManifest.MEDIA_TYPE, "Cache-Control", "no-cache"),
         BodyPublishers.noBody());
-  }
-
-  private Optional<Map<String, @Nullable Object>> manifest(String tag) {
-    return document(request("GET", tag));
   }
 
   private Optional<Map<String, @Nullable Object>> document(Request request) {
@@ -119,12 +196,5 @@ record RegistryLog(WebSite site, HttpExchange exchange) implements RegistryLock.
       throw new SourceException(
           "%s sent no JSON: %s".formatted(request.target(), e.getMessage()), e);
     }
-  }
-
-  /** Is not repeated, since a late write could undo that of the next holder of the lock. */
-  private void put(String tag, byte[] manifest) {
-    Map<String, String> type = Map.of("Content-Type", OciManifest.MEDIA_TYPE);
-    Request request = new Request("PUT", address(tag), type, BodyPublishers.ofByteArray(manifest));
-    var _ = OciRepository.require(exchange, exchange.sendOnce(request), 201);
   }
 }

@@ -1,16 +1,15 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.AppendResult.Appended;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.access.Addresses;
 import io.mycelium.distribution.trust.VerificationException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes bundles and their release log into a repository of an OCI registry.
  *
- * <p>A writer uploads its files first. Under the {@link RegistryLock} it then tags the bundle and
- * the log, if the log is still the one that it has read; otherwise it decides again.
+ * <p>A writer proposes the bytes that follow the log as it has read it. If the {@link
+ * RegistryAgreement} takes another writer's instead, it decides again. Its bundle is there before,
+ * under its root, and gets the tag of its version only afterwards, so no late write can put another
+ * content there.
  */
 final class ReleaseRegistry extends ReleaseTarget {
   private static final int MAX_TRIES = 20;
@@ -30,10 +31,9 @@ final class ReleaseRegistry extends ReleaseTarget {
   private final URI address;
   private final Optional<Path> ca;
   private final List<Path> logins;
-  private final Duration lease;
 
-  /** A log with the digest of its file. */
-  private record Stored(Digest file, ReleaseLog log) {}
+  /** A log with the length of its file. */
+  private record Stored(long bytes, ReleaseLog log) {}
 
   /** Requests to the registry, with a scratch file for the log. */
   @FunctionalInterface
@@ -41,12 +41,11 @@ final class ReleaseRegistry extends ReleaseTarget {
     T send(RegistryLog tags, Path scratch) throws IOException;
   }
 
-  ReleaseRegistry(URI address, Optional<Path> ca, List<Path> logins, Duration lease) {
+  ReleaseRegistry(URI address, Optional<Path> ca, List<Path> logins) {
     var _ = OciRepository.base(address);
     this.address = address;
     this.ca = ca;
     this.logins = logins;
-    this.lease = lease;
   }
 
   @Override
@@ -66,28 +65,26 @@ final class ReleaseRegistry extends ReleaseTarget {
       Change change = decision.apply(stored.map(Stored::log));
       ReleaseLog beginning = change.beginning();
       if (beginning != null) {
-        var _ = replace(Optional.empty(), beginning, null);
-      } else if (replace(stored.map(Stored::file), change.after().log(), change.bundle())) {
+        var _ = extend(0, beginning, null);
+      } else if (extend(
+          stored.map(Stored::bytes).orElse(0L), change.after().log(), change.bundle())) {
         return change.after();
       }
     }
     throw new SourceException(
-        "%s gave this publisher no turn in %d tries, since others were writing or it was too slow; it is safe to repeat the command"
+        "%s gave this publisher no turn in %d tries, since others were writing; it is safe to repeat the command"
             .formatted(this, MAX_TRIES));
   }
 
   private Optional<Stored> read(RegistryLog tags, Path scratch) throws IOException {
-    Optional<Digest> file = tags.file();
-    if (file.isEmpty()) {
+    Optional<OciManifest.Blob> beginning = tags.beginning();
+    if (beginning.isEmpty()) {
       return Optional.empty();
     }
-    LogSource.ofRegistry(address, SETTINGS, tags.site()).download(file.get(), scratch);
+    LogSource.ofRegistry(address, SETTINGS, tags.site()).download(beginning.get(), scratch);
     try {
-      if (!OciRepository.digest(scratch).equals(file.get())) {
-        throw new IOException("it does not have its digest " + file.get());
-      }
       ReleaseLog log = StatementFile.read(scratch, StatementFile.firstKey(scratch).id());
-      return Optional.of(new Stored(file.get(), log));
+      return Optional.of(new Stored(Files.size(scratch), log));
     } catch (IOException | VerificationException | IllegalArgumentException e) {
       throw new SourceException(
           "its %s can't be read: %s; if it is damaged, restore its latest copy"
@@ -96,24 +93,44 @@ final class ReleaseRegistry extends ReleaseTarget {
     }
   }
 
-  /** False if another writer came first. */
-  private boolean replace(Optional<Digest> before, ReleaseLog log, @Nullable Bundle bundle) {
+  /**
+   * Stores the rest of a log, of which the registry has so many bytes.
+   *
+   * @return false if another writer came first
+   */
+  private boolean extend(long storedBytes, ReleaseLog log, @Nullable Bundle bundle) {
     return connected(
         (tags, scratch) -> {
           OciRepository repository = new OciRepository(tags.site(), SETTINGS);
-          List<Runnable> writes = new ArrayList<>();
           if (bundle != null) {
-            repository.upload(bundle.layout(), bundle.file()).ifPresent(writes::add);
+            // A name that is too long for a tag must be refused before the log has it.
+            var _ = OciManifest.tag(bundle.layout());
+            var _ = repository.put(bundle.layout(), bundle.file(), bundle.layout().root().hex());
           }
           StatementFile.write(log, scratch);
-          OciManifest.Blob file = repository.upload(scratch);
-          if (!before.equals(Optional.of(file.digest()))) {
-            writes.add(() -> tags.setFile(file));
+          OciManifest.Blob snapshot = repository.upload(scratch);
+          if (snapshot.bytes() > storedBytes) {
+            OciManifest.Blob part = repository.upload(dropBeginning(scratch, storedBytes));
+            var agreement = new RegistryAgreement(tags, new SecureRandom(), tags.exchange()::pause);
+            if (!agreement.agree(RegistryLog.part(storedBytes), part).equals(part)) {
+              return false;
+            }
           }
-          // Without writes, the lock confirms that no other writer is about to replace this log.
-          return new RegistryLock(tags, lease, System::nanoTime, tags.exchange()::pause)
-              .writeIf(() -> tags.file().equals(before), writes);
+          if (bundle != null) {
+            var _ = repository.put(bundle.layout(), bundle.file());
+          }
+          tags.write(StatementFile.NAME, new RegistryAgreement.Proposal(snapshot, ""));
+          return true;
         });
+  }
+
+  private static Path dropBeginning(Path file, long bytes) throws IOException {
+    byte[] rest;
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(bytes);
+      rest = in.readAllBytes();
+    }
+    return Files.write(file, rest);
   }
 
   private <T> T connected(Requests<T> requests) {

@@ -47,7 +47,7 @@ public abstract sealed class ReleaseTarget permits ReleaseFolder, ReleaseRegistr
   public static ReleaseTarget of(String name, Path base, Optional<Path> ca, List<Path> logins) {
     try {
       if (name.matches("(?s)oci(\\+http)?://.*")) {
-        return new ReleaseRegistry(Addresses.parse(name), ca, logins, RegistryLock.LEASE);
+        return new ReleaseRegistry(Addresses.parse(name), ca, logins);
       }
       if (name.matches("(?s)[a-z+]{3,}:/.*")) {
         throw new SourceException(

@@ -2,6 +2,7 @@ package io.mycelium.distribution.source;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.mycelium.distribution.Digest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,6 +42,9 @@ final class HostedRegistry implements AutoCloseable {
 
   volatile Habit habit = exchange -> false;
 
+  /** Whether the answer to a HEAD has the file's digest. */
+  volatile boolean namesDigests;
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
 
@@ -76,7 +80,13 @@ final class HostedRegistry implements AutoCloseable {
             exchange.getRequestBody().readAllBytes());
         exchange.sendResponseHeaders(201, -1);
       }
-      case "HEAD" -> exchange.sendResponseHeaders(file == null ? 404 : 200, -1);
+      case "HEAD" -> {
+        if (namesDigests && file != null) {
+          String digest = OciManifest.written(Digest.of(file));
+          exchange.getResponseHeaders().set("Docker-Content-Digest", digest);
+        }
+        exchange.sendResponseHeaders(file == null ? 404 : 200, -1);
+      }
       default -> {
         if (file == null) {
           exchange.sendResponseHeaders(404, -1);

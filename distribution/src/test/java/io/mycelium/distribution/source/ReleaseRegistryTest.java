@@ -10,7 +10,6 @@ import io.mycelium.distribution.bundle.TestBundles;
 import io.mycelium.distribution.download.SignedSample;
 import io.mycelium.distribution.release.AppendResult.Appended;
 import io.mycelium.distribution.release.Release;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.software.Registry;
@@ -19,10 +18,14 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Tag;
@@ -92,25 +95,20 @@ final class ReleaseRegistryTest {
   }
 
   @Test
-  void lock_ofAKilledWriter_expires() throws IOException {
-    try (Software.Server registry = Registry.in(temp, "")) {
-      target(registry).publish(bundle("1.0.0", "one"), PUBLISHER);
-      HttpSettings usual = HttpSettings.defaults();
-      try (WebSite site =
-          ImageRegistry.site(address(registry), Optional.empty(), List.of(), usual, true)) {
-        RegistryLog tags = new RegistryLog(site, new HttpExchange(site, usual));
-        tags.write(RegistryLock.LOCK, "killed");
-        assertThat(tags.read(RegistryLock.LOCK)).isEqualTo("killed");
-
-        ReleaseLog log =
-            new ReleaseRegistry(
-                    address(registry), Optional.empty(), List.of(), Duration.ofSeconds(2))
-                .publish(bundle("2.0.0", "two"), PUBLISHER)
-                .log();
-
-        assertThat(target(registry).requireLog().head()).isEqualTo(log.head());
-        assertThat(tags.read(RegistryLock.LOCK)).isNotEqualTo("killed");
+  void publishers_atTheSameTime_allSucceed() throws Exception {
+    try (Software.Server registry = Registry.in(temp, "");
+        ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Callable<Appended>> publishers = new ArrayList<>();
+      for (int major = 1; major <= 4; major++) {
+        Path bundle = bundle(major + ".0.0", "text " + major);
+        publishers.add(() -> target(registry).publish(bundle, PUBLISHER));
       }
+
+      for (Future<Appended> publisher : threads.invokeAll(publishers)) {
+        assertThat(publisher.get().fresh()).isTrue();
+      }
+
+      assertThat(target(registry).requireLog().releases(APP)).hasSize(4);
     }
   }
 
