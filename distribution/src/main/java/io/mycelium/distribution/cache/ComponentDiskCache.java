@@ -344,6 +344,17 @@ public final class ComponentDiskCache implements AutoCloseable {
 
   /** Why the rules or the minimum number of copies keep an expired bundle; empty if they don't. */
   public synchronized Optional<String> keptByRules(Digest root) {
+    return keepingRule(root).map(CachePlan.Line::why);
+  }
+
+  /** Whether {@code min-copies} keeps a bundle, and no other rule does. */
+  public synchronized boolean isKeptOnlyAsCopy(Digest root) {
+    return keepingRule(root)
+        .filter(line -> line.reason() == CachePlan.Reason.LAST_COPIES)
+        .isPresent();
+  }
+
+  private Optional<CachePlan.Line> keepingRule(Digest root) {
     return attempt("read the retention rules of " + root, () -> evictor.keptByRules(root));
   }
 

@@ -55,10 +55,9 @@ final class Evictor {
   }
 
   /** Why the rules keep a bundle beyond its retention. */
-  Optional<String> keptByRules(Digest root) throws IOException {
+  Optional<CachePlan.Line> keptByRules(Digest root) throws IOException {
     return EvictionPlanner.keptByRules(
-            root, inventory.stored(keeping, each -> false), keeping.rules(), clock.instant())
-        .map(CachePlan.Line::why);
+        root, inventory.stored(keeping, each -> false), keeping.rules(), clock.instant());
   }
 
   /** Deletes the plan's bundles one after the other, each atomically. */

@@ -238,6 +238,10 @@ public final class BundleWiring implements AutoCloseable {
     return spare;
   }
 
+  SourceCopies sourceCopies() {
+    return trusted.copies();
+  }
+
   Transport transport() {
     return transport;
   }

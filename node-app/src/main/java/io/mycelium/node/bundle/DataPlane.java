@@ -127,6 +127,7 @@ public final class DataPlane implements AutoCloseable {
             spare()
                 .round(
                     bundles.disk(),
+                    sourceCopies(),
                     root -> superseded(root, policies),
                     InstantSource.system().instant()));
     context.spawn(
@@ -163,6 +164,10 @@ public final class DataPlane implements AutoCloseable {
     }
     PolicyCache.Heard heard = policies.rules(release.component());
     return heard.fresh() && SpareBundles.isSuperseded(held, newest, heard.rules());
+  }
+
+  SourceCopies sourceCopies() {
+    return bundles.sourceCopies();
   }
 
   SpareBundles spare() {

@@ -11,12 +11,16 @@ import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.machine.settings.CacheSettings;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.runtime.lifecycle.InstanceId;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +52,7 @@ public final class HealingWiring {
     }
     CopyHealer healer =
         new CopyHealer(
-            ports(context::reachableCards),
+            ports(this::needingCopies, context::reachableCards),
             settings.rules().minCopies(),
             settings.healAfter(),
             dataPlane.source().enabled(),
@@ -56,6 +60,10 @@ public final class HealingWiring {
                 .map(NodeId::new)
                 .collect(Collectors.toSet()));
     context.repeatBlocking("healing copies", ROUND_EVERY, healer::round);
+    if (dataPlane.source().enabled()) {
+      context.repeatBlocking(
+          "looking for older releases in the sources", ROUND_EVERY, this::lookUpOlder);
+    }
   }
 
   /** The handover of this node's bundles to the members that stay. Blocks. */
@@ -64,16 +72,18 @@ public final class HealingWiring {
     bundles.inSource(dataPlane.source().roots());
     return new BundleHandover(
         ports(
+            this::held,
             () ->
                 context.reachableCards().stream()
                     .filter(card -> stays.test(card.node()))
                     .toList()));
   }
 
-  private CopyHealer.Ports ports(Supplier<List<NodeCard>> cards) {
+  private CopyHealer.Ports ports(
+      Supplier<List<CopyHealer.Held>> held, Supplier<List<NodeCard>> cards) {
     return new CopyHealer.Ports(
         context.node(),
-        this::held,
+        held,
         cards,
         node ->
             context
@@ -84,6 +94,35 @@ public final class HealingWiring {
         dataPlane.access(),
         this::preheat,
         System::nanoTime);
+  }
+
+  /** Healing an older release that a trusted source offers would undo {@link SpareBundles}. */
+  private List<CopyHealer.Held> needingCopies() {
+    return held().stream()
+        .filter(
+            each ->
+                !isOlderAndUnused(each)
+                    || !dataPlane.sourceCopies().mayOffer(each.release().root()))
+        .toList();
+  }
+
+  private void lookUpOlder() {
+    Instant now = InstantSource.system().instant();
+    held().stream()
+        .filter(this::isOlderAndUnused)
+        .flatMap(each -> context.registry().firstManifest(each.release().root()).stream())
+        .forEach(
+            bundle -> dataPlane.sourceCopies().lookUp(ContentLayout.of(bundle.manifest()), now));
+  }
+
+  private boolean isOlderAndUnused(CopyHealer.Held held) {
+    return dataPlane.source().enabled()
+        && !held.loaded()
+        && context
+            .registry()
+            .newest(held.release().component(), VersionRange.ANY)
+            .filter(newest -> newest.version().compareTo(held.release().version()) > 0)
+            .isPresent();
   }
 
   private List<CopyHealer.Held> held() {

@@ -4,6 +4,7 @@ import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.Copies;
@@ -28,12 +29,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The cached bundles that {@code min-copies} does not protect: a newer version has replaced them,
- * and this machine's source folder has a verified copy. A rollback or a task that asks for such a
- * version reads it from there.
+ * and this machine's source folder or another trusted source has a verified copy. A rollback or a
+ * task that asks for such a version reads it from there. Verifying another source's copy costs a
+ * download, so that is done only when nothing else keeps the bundle.
  */
 final class SpareBundles {
   private static final String WHY =
-      "superseded, its %s time has expired, and the fleet's source has it"
+      "superseded, its %s time has expired, and a trusted source has it"
           .formatted(StoredCode.RETENTION.text());
 
   private static final Logger LOG = LoggerFactory.getLogger(SpareBundles.class);
@@ -76,6 +78,7 @@ final class SpareBundles {
    */
   void round(
       ComponentDiskCache disk,
+      SourceCopies others,
       Function<Digest, Optional<VerifiedManifest>> superseded,
       Instant now) {
     List<Digest> cached =
@@ -86,11 +89,21 @@ final class SpareBundles {
         cached.stream()
             .filter(root -> superseded.apply(root).filter(this::isInSource).isPresent())
             .collect(Collectors.toUnmodifiableSet());
-    if (before.containsAll(spare)) {
-      return;
-    }
     for (Digest root : disk.expired(now)) {
-      if (has(root) && !before.contains(root) && disk.keptByRules(root).isEmpty()) {
+      boolean leaves;
+      if (has(root)) {
+        leaves = !before.contains(root) && disk.keptByRules(root).isEmpty();
+      } else {
+        Optional<VerifiedManifest> bundle = superseded.apply(root);
+        // A pin or a lease may come during the download, so the expiry is read again.
+        leaves =
+            bundle.isPresent()
+                && others.mayVerify(root, now)
+                && disk.isKeptOnlyAsCopy(root)
+                && others.verify(ContentLayout.of(bundle.get().manifest()), now)
+                && disk.expired(now).contains(root);
+      }
+      if (leaves) {
         var _ = disk.evict(root, WHY);
       }
     }

@@ -21,6 +21,7 @@ import io.mycelium.distribution.cache.Eviction;
 import io.mycelium.distribution.cache.Partial;
 import io.mycelium.distribution.cache.RetentionPorts;
 import io.mycelium.distribution.cache.RetentionRules;
+import io.mycelium.distribution.source.DirectorySource;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.runtime.version.UpdatePolicy;
 import io.mycelium.runtime.version.UpdateRules;
@@ -51,6 +52,8 @@ final class SpareBundlesTest {
   private final VerifiedManifest bundle;
   private final Digest root;
   private final Path inSource;
+  private final Path inOtherSource;
+  private final SourceCopies others;
   @AutoClose private final ComponentDiskCache cache;
 
   SpareBundlesTest(@TempDir Path temp) throws IOException {
@@ -82,15 +85,21 @@ final class SpareBundlesTest {
     }
     cache.scheduleCleanup(root, EXPIRY);
     inSource = Files.move(file, temp.resolve(root.hex() + ".bundle"));
+    inOtherSource = Files.createDirectory(temp.resolve("other")).resolve("app-1.0.0.bundle");
+    others =
+        new SourceCopies(
+            List.of(
+                new DirectorySource(temp.resolve("absent")),
+                new DirectorySource(temp.resolve("other"))));
   }
 
   private void roundWhenSuperseded(Instant now) {
-    spare.round(cache, _ -> Optional.of(bundle), now);
+    spare.round(cache, others, _ -> Optional.of(bundle), now);
   }
 
   @Test
   void expiredBundle_leavesOnceItIsSuperseded() {
-    spare.round(cache, _ -> Optional.empty(), EXPIRY);
+    spare.round(cache, others, _ -> Optional.empty(), EXPIRY);
     assertThat(cache.keptByRules(root)).contains("0 other nodes have it, min-copies is 2");
 
     roundWhenSuperseded(EXPIRY);
@@ -126,6 +135,49 @@ final class SpareBundlesTest {
     Files.write(inSource, intact);
     roundWhenSuperseded(EXPIRY);
     assertThat(cache.holdings()).isEmpty();
+  }
+
+  @Test
+  void supersededBundle_thatOnlyAnotherSourceHas_leavesAfterItsRetention() throws IOException {
+    Files.move(inSource, inOtherSource);
+
+    spare.round(cache, others, _ -> Optional.empty(), EXPIRY);
+    roundWhenSuperseded(EXPIRY.minusSeconds(1));
+    assertThat(cache.holdings()).hasSize(1);
+
+    roundWhenSuperseded(EXPIRY);
+    assertThat(cache.holdings()).isEmpty();
+  }
+
+  @Test
+  void damagedCopy_inAnotherSource_doesNotCount_andIsReadAgainAfterADay() throws IOException {
+    byte[] intact = Files.readAllBytes(inSource);
+    byte[] damaged = intact.clone();
+    damaged[damaged.length - 1] ^= 1;
+    Files.delete(inSource);
+    Files.write(inOtherSource, damaged);
+
+    roundWhenSuperseded(EXPIRY);
+    Files.write(inOtherSource, intact);
+    roundWhenSuperseded(EXPIRY.plusSeconds(20));
+    assertThat(cache.holdings()).hasSize(1);
+
+    roundWhenSuperseded(EXPIRY.plus(Duration.ofDays(1)));
+    assertThat(cache.holdings()).isEmpty();
+  }
+
+  @Test
+  void bundle_countsAsOffered_untilTheSourcesLackIt() throws IOException {
+    ContentLayout layout = ContentLayout.of(bundle.manifest());
+    assertThat(new SourceCopies(List.of()).mayOffer(root)).isFalse();
+    assertThat(others.mayOffer(root)).isTrue();
+
+    others.lookUp(layout, EXPIRY);
+    assertThat(others.mayOffer(root)).isFalse();
+
+    Files.move(inSource, inOtherSource);
+    others.lookUp(layout, EXPIRY.plus(Duration.ofDays(1)));
+    assertThat(others.mayOffer(root)).isTrue();
   }
 
   @Test
