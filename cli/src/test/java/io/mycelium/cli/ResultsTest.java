@@ -291,6 +291,25 @@ final class ResultsTest {
         .contains("nothing ran", "1.0.1 is newer");
   }
 
+  @Test
+  void namedWork_thatAnOutageHidesAtFirst_isCheckedAllTheSame() throws IOException {
+    task("t", "succeeded", "1.0.0");
+    job("1.0.0");
+    for (String path : List.of("/v1/tasks/t", "/v1/jobs/j")) {
+      Object found = Objects.requireNonNull(answers.get(path));
+      AtomicInteger asked = new AtomicInteger();
+      answers.put(path, (Supplier<?>) () -> asked.getAndIncrement() < 10 ? 503 : found);
+    }
+    assertThat(said(1, runJob())).contains("1.0.1 is newer", "another --job");
+    task("u", "succeeded", "1.0.0");
+    assertThat(said(1, "run app main --id t")).contains("1.0.1 is newer", "another --id");
+
+    answers.put("/v1/tasks/u", 500);
+    assertThat(said(1, "run app main --id u --timeout 0"))
+        .contains("status 500")
+        .doesNotContain("new");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"/v1/config/history", "/v1/releases"})
   void namedTask_whoseResultCannotBeChecked_isNotDelivered(String path) {

@@ -105,7 +105,9 @@ record ComponentTasks(
       return submit(newId(step.task()), step.task(), scope, Duration.ZERO, limit).id();
     }
     TaskId id = Refusals.ofIllegal(() -> new TaskId(chosen));
-    List<String> notices = new RunReleases(new FleetClient(client)).ofEarlier(id);
+    List<String> notices =
+        new RunReleases(new FleetClient(client))
+            .ofEarlier(id, limit, command.commandLine().getErr());
     var _ = submit(id, step.task(), scope, Duration.ZERO, limit);
     notices.forEach(this::progress);
     return id;

@@ -1,6 +1,7 @@
 package io.mycelium.cli.task;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
@@ -9,6 +10,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,8 +24,32 @@ final class EarlierWork {
   private EarlierWork() {}
 
   /** The notice for a task of this id, if there is one already. */
-  static Optional<String> task(FleetClient fleet, TaskId id) {
-    return find(() -> fleet.await(id, Duration.ZERO)).map(EarlierWork::notice);
+  static Optional<String> task(FleetClient fleet, TaskId id, Duration limit, PrintWriter err) {
+    return lookUp(() -> fleet.await(id, Duration.ZERO), limit, err).map(EarlierWork::notice);
+  }
+
+  /**
+   * The work of an id or name, if the fleet has it. Outlasts an outage up to a limit, and then
+   * throws: work that is missed here would pass as new, without a check of its result.
+   */
+  static <T> Optional<T> lookUp(Supplier<T> request, Duration limit, PrintWriter err) {
+    Supplier<Optional<T>> once =
+        () -> {
+          try {
+            return Optional.of(request.get());
+          } catch (RefusedException e) {
+            // The submission explains why a caller may not use the id.
+            if (ApiError.NOT_FOUND.caused(e) || ApiError.FORBIDDEN.caused(e)) {
+              return Optional.empty();
+            }
+            throw e;
+          }
+        };
+    try {
+      return once.get();
+    } catch (RefusedException e) {
+      return TaskWaiting.again(e, Deadline.after(limit), err, once);
+    }
   }
 
   /** The notice for a task that exists already. */
@@ -113,9 +139,7 @@ final class EarlierWork {
     }
   }
 
-  /**
-   * The answer, if there is one. A failure is left to the order, which reports it or outlasts it.
-   */
+  /** The answer, if there is one, for advice that may be left out. */
   static <T> Optional<T> find(Supplier<T> request) {
     try {
       return Optional.of(request.get());

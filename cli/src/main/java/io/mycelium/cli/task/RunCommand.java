@@ -104,7 +104,8 @@ public final class RunCommand extends FleetCommand {
     ApiClient client = fleet.client();
     TaskSubmission task = files.upload(client, task(inputs(client).read(fields, err())));
     FleetClient tasks = new FleetClient(client);
-    Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
+    Optional<String> earlier =
+        id == null ? Optional.empty() : EarlierWork.task(tasks, task.id(), limit, err());
     Task ended = run(client, task);
     ResultVersions made = ResultVersions.of(ended, tasks, versions);
     if (earlier.isPresent()) {
@@ -186,7 +187,9 @@ public final class RunCommand extends FleetCommand {
 
     JobReport report = new JobReport(this);
     Optional<JobFacts> earlier =
-        job == null ? Optional.empty() : EarlierWork.find(() -> report.jobs().status(name));
+        job == null
+            ? Optional.empty()
+            : EarlierWork.lookUp(() -> report.jobs().status(name), limit, err());
     TaskTemplate template = TaskTemplate.of(task);
     List<String> pages =
         new JobUpload(client, items, err())

@@ -4,6 +4,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +38,8 @@ public record RunReleases(FleetClient client) {
   }
 
   /** The notices for a run of this id, if there is one. Refuses a lost or outdated result. */
-  public List<String> ofEarlier(TaskId run) {
-    Task task = EarlierWork.find(() -> client.await(run, Duration.ZERO)).orElse(null);
+  public List<String> ofEarlier(TaskId run, Duration limit, PrintWriter err) {
+    Task task = EarlierWork.lookUp(() -> client.await(run, Duration.ZERO), limit, err).orElse(null);
     if (task == null) {
       return List.of();
     }

@@ -88,7 +88,7 @@ final class TaskRerunCommand extends FleetCommand {
           "run %s has the state '%s', and only the steps of one that has succeeded can be compared; let the pipeline run to its end first"
               .formatted(run.id(), run.state()));
     }
-    EarlierWork.task(client, Refusals.ofIllegal(() -> new TaskId(newId + ".1")))
+    EarlierWork.task(client, Refusals.ofIllegal(() -> new TaskId(newId + ".1")), limit, err())
         .ifPresent(this::note);
     List<StepReruns.Rerun> reruns =
         Unfinished.of(
@@ -125,7 +125,10 @@ final class TaskRerunCommand extends FleetCommand {
             .flatMap(
                 given ->
                     EarlierWork.task(
-                        new FleetClient(client), Refusals.ofIllegal(() -> new TaskId(given))));
+                        new FleetClient(client),
+                        Refusals.ofIllegal(() -> new TaskId(given)),
+                        limit,
+                        err()));
     TaskId accepted =
         new TaskId(client.send(TasksApi.RERUN_TASK.at(whole).query("id", newId)).name());
 

@@ -13,6 +13,7 @@ import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -73,7 +74,10 @@ final class TaskSubmitCommand extends FleetCommand {
       fleet.nodeHint("run the task there").ifPresent(this::note);
     }
     FleetClient tasks = new FleetClient(client);
-    Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
+    Optional<String> earlier =
+        id == null
+            ? Optional.empty()
+            : EarlierWork.task(tasks, task.id(), waits ? waiting.limit() : Duration.ZERO, err());
     Task shared = Reuse.isWanted(task) ? Reuse.submit(client, task, id != null, err()) : null;
     Unfinished unfinished =
         Unfinished.task(

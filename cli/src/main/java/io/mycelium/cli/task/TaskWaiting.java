@@ -154,8 +154,7 @@ public final class TaskWaiting {
   }
 
   /** Repeats a request while its failures may pass, and throws the last one. */
-  private static Task again(
-      RefusedException first, Deadline end, PrintWriter err, Supplier<Task> request) {
+  static <T> T again(RefusedException first, Deadline end, PrintWriter err, Supplier<T> request) {
     ProgressLines lines = new ProgressLines(err, "Waiting for the fleet: ");
     RefusedException last = first;
     while (JobClient.isPassing(last) && !end.isOver()) {
