@@ -1,5 +1,6 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.source.access.Addresses;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +10,8 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -149,12 +152,13 @@ public final class LogSource implements AutoCloseable {
   /** Returns the offset up to which the parts were read. */
   private long pull(WebSite registry, OciManifest.Blob beginning, Body body) throws IOException {
     HttpExchange exchange = new HttpExchange(registry, settings);
-    RegistryLog.Parts parts = new RegistryLog(registry, exchange).partsFrom(beginning.bytes());
+    MessageDigest received = Digest.sha256();
+    RegistryLog.Parts parts = new RegistryLog(registry, exchange).partsAfter(beginning, received);
     URI blob = OciRepository.blob(registry, beginning.digest());
     receive(
         exchange,
         exchange.send(HttpExchange.Request.get(blob, Map.of())),
-        in -> body.read(new SequenceInputStream(in, parts)));
+        in -> body.read(new SequenceInputStream(new DigestInputStream(in, received), parts)));
     return parts.end();
   }
 

@@ -1,6 +1,7 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.api.json.Json;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.source.HttpExchange.Request;
 import io.mycelium.distribution.source.OciManifest.Blob;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,20 +48,29 @@ record RegistryLog(WebSite site, HttpExchange exchange) implements RegistryAgree
     return read(StatementFile.NAME).or(() -> read(part(0))).map(Proposal::file);
   }
 
-  /** The parts from an offset on, each fetched when the one before has been read. */
-  Parts partsFrom(long offset) {
-    return new Parts(this, offset);
+  /**
+   * The parts after the log's beginning, each fetched when the one before has been read.
+   *
+   * @param received is fed the bytes of the beginning before the first part is read
+   */
+  Parts partsAfter(Blob beginning, MessageDigest received) {
+    return new Parts(this, beginning, received);
   }
 
   /** Streams the parts of a log. Closing it fetches no more of them. */
   static final class Parts extends InputStream {
     private final RegistryLog log;
+    private final Blob beginning;
+    private final MessageDigest received;
+    private boolean isBeginningWhole;
     private long end;
     private InputStream current = InputStream.nullInputStream();
 
-    private Parts(RegistryLog log, long offset) {
+    private Parts(RegistryLog log, Blob beginning, MessageDigest received) {
       this.log = log;
-      this.end = offset;
+      this.beginning = beginning;
+      this.received = received;
+      this.end = beginning.bytes();
     }
 
     /** The offset after the last part that was fetched. */
@@ -78,13 +89,27 @@ record RegistryLog(WebSite site, HttpExchange exchange) implements RegistryAgree
     }
 
     private InputStream current() throws IOException {
+      // Statements are not chained, so a gap before a part would go unnoticed.
+      isBeginningWhole =
+          isBeginningWhole || Digest.ofRaw(received.digest()).equals(beginning.digest());
+      if (!isBeginningWhole) {
+        throw new IOException("it does not have its digest " + beginning.digest());
+      }
       if (current.available() == 0) {
-        byte[] bytes =
-            log.read(part(end)).map(Proposal::file).map(log::content).orElse(new byte[0]);
+        byte[] bytes = next();
         end += bytes.length;
         current = new ByteArrayInputStream(bytes);
       }
       return current;
+    }
+
+    /** Fails as a stream does, so that a reader keeps the statements that it has verified. */
+    private byte[] next() throws IOException {
+      try {
+        return log.read(part(end)).map(Proposal::file).map(log::content).orElse(new byte[0]);
+      } catch (SourceException e) {
+        throw new IOException(e.getMessage(), e);
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mycelium.distribution.source;
 
 import static io.mycelium.distribution.trust.TestKeys.PUBLISHER;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import io.mycelium.distribution.release.ReleaseStatement;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +123,43 @@ final class LateRegistryWritesTest {
     }
     assertThat(late).containsOnlyKeys(StatementFile.NAME);
     assertThat(statements).isEqualTo(Map.of("before", 2, "after", 3));
+  }
+
+  @Test
+  void reader_whoseNextPartFails_getsTheStatementsBefore_andAnIoException() throws IOException {
+    target.publish(bundle("1.0.0", "one"), PUBLISHER);
+    registry.habit =
+        exchange ->
+            exchange.getRequestURI().getPath().matches(".*/releases\\.\\d+")
+                && HostedRegistry.answer(exchange, 403, "denied");
+    try (LogSource source =
+        LogSource.of(SourceSettings.of(address), HostedRegistry.SETTINGS).orElseThrow()) {
+      source.read(
+          file -> {
+            assertThat(List.of(file.next(), file.next())).hasSize(2);
+            assertThatThrownBy(file::hasNext)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("403");
+          });
+    }
+  }
+
+  @Test
+  void snapshot_thatIsCutBetweenStatements_isRefused() throws IOException {
+    target.publish(bundle("1.0.0", "one"), PUBLISHER);
+    byte[] shorter = snapshot().getValue();
+    target.publish(bundle("2.0.0", "two"), PUBLISHER);
+    registry.files.put(snapshot().getKey(), shorter);
+
+    assertThatThrownBy(target::requireLog).hasMessageContaining("does not have its digest");
+  }
+
+  /** The longest of the registry's files that begin as a log does. */
+  private Map.Entry<String, byte[]> snapshot() {
+    return registry.files.entrySet().stream()
+        .filter(file -> new String(file.getValue(), ISO_8859_1).startsWith("MYCORLS"))
+        .max(Comparator.comparingInt(file -> file.getValue().length))
+        .orElseThrow();
   }
 
   private static int count(StatementFile.Reader file) throws IOException {
