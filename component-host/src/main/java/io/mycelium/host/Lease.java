@@ -1,5 +1,6 @@
 package io.mycelium.host;
 
+import io.mycelium.api.ServiceFailedException;
 import io.mycelium.api.VersionRange;
 import io.mycelium.runtime.services.Contract;
 import io.mycelium.runtime.services.ServiceAnswer;

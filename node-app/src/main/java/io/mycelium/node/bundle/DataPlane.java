@@ -52,6 +52,7 @@ public final class DataPlane implements AutoCloseable {
   private final TicketBook tickets =
       new TicketBook(new SecureRandom(), System::nanoTime, TICKET_LIFE);
 
+  private final PolicyCache policies;
   private final BundleAccess access;
   private final SharedSource source;
   private final PeerServer server;
@@ -63,6 +64,7 @@ public final class DataPlane implements AutoCloseable {
     this.context = context;
     this.bundles = bundles;
     this.files = files;
+    this.policies = new PolicyCache(context.entities(), System::nanoTime);
     BundleAccess entitled = EntitledNodes.of(context);
     // Every node may have every file.
     this.access =
@@ -119,7 +121,6 @@ public final class DataPlane implements AutoCloseable {
           () -> Thread.startVirtualThread(() -> held.inSource(source.roots())));
     }
     context.repeatBlocking("looking for deleted bundles", INVENTORIES_EVERY, held::dropDeleted);
-    PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);
     context.repeatBlocking(
         "looking for superseded bundles",
         SPARE_BUNDLES_EVERY,
@@ -128,7 +129,7 @@ public final class DataPlane implements AutoCloseable {
                 .round(
                     bundles.disk(),
                     sourceCopies(),
-                    root -> superseded(root, policies),
+                    this::superseded,
                     InstantSource.system().instant()));
     context.spawn(
         "peer-door",
@@ -143,15 +144,16 @@ public final class DataPlane implements AutoCloseable {
                 context.blocking())));
   }
 
-  private Optional<VerifiedManifest> superseded(Digest root, PolicyCache policies) {
+  /** The manifest of a content, if all its releases are superseded. */
+  Optional<VerifiedManifest> superseded(Digest root) {
     List<ContentRelease> usable =
         context.registry().releases(root).stream().filter(each -> !each.withdrawn()).toList();
-    return !usable.isEmpty() && usable.stream().allMatch(each -> isSuperseded(each, policies))
+    return !usable.isEmpty() && usable.stream().allMatch(this::isSuperseded)
         ? context.registry().firstManifest(root)
         : Optional.empty();
   }
 
-  private boolean isSuperseded(ContentRelease release, PolicyCache policies) {
+  private boolean isSuperseded(ContentRelease release) {
     Version held = release.version();
     Version newest =
         context

@@ -11,7 +11,6 @@ import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
-import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.release.Release;
@@ -62,7 +61,7 @@ public final class HealingWiring {
     context.repeatBlocking("healing copies", ROUND_EVERY, healer::round);
     if (dataPlane.source().enabled()) {
       context.repeatBlocking(
-          "looking for older releases in the sources", ROUND_EVERY, this::lookUpOlder);
+          "looking for superseded releases in the sources", ROUND_EVERY, this::lookUpSuperseded);
     }
   }
 
@@ -96,33 +95,28 @@ public final class HealingWiring {
         System::nanoTime);
   }
 
-  /** Healing an older release that a trusted source offers would undo {@link SpareBundles}. */
+  /** Healing a superseded release that a trusted source offers would undo {@link SpareBundles}. */
   private List<CopyHealer.Held> needingCopies() {
     return held().stream()
         .filter(
             each ->
-                !isOlderAndUnused(each)
-                    || !dataPlane.sourceCopies().mayOffer(each.release().root()))
+                !isSuperseded(each) || !dataPlane.sourceCopies().mayOffer(each.release().root()))
         .toList();
   }
 
-  private void lookUpOlder() {
+  private void lookUpSuperseded() {
     Instant now = InstantSource.system().instant();
     held().stream()
-        .filter(this::isOlderAndUnused)
+        .filter(this::isSuperseded)
         .flatMap(each -> context.registry().firstManifest(each.release().root()).stream())
         .forEach(
             bundle -> dataPlane.sourceCopies().lookUp(ContentLayout.of(bundle.manifest()), now));
   }
 
-  private boolean isOlderAndUnused(CopyHealer.Held held) {
+  private boolean isSuperseded(CopyHealer.Held held) {
     return dataPlane.source().enabled()
         && !held.loaded()
-        && context
-            .registry()
-            .newest(held.release().component(), VersionRange.ANY)
-            .filter(newest -> newest.version().compareTo(held.release().version()) > 0)
-            .isPresent();
+        && dataPlane.superseded(held.release().root()).isPresent();
   }
 
   private List<CopyHealer.Held> held() {

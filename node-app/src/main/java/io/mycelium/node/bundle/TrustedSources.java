@@ -21,14 +21,15 @@ import java.util.stream.Stream;
  *
  * @param all the fleet's own folder first
  * @param budgets the budgets of the metered sources
- * @param copies the copies in the configured sources, other than the metered ones
+ * @param copies the copies in the configured sources, other than the metered ones and, in a fleet
+ *     of several machines, folders, which may be lost with their machine
  */
 record TrustedSources(List<Source> all, List<ByteBudget> budgets, SourceCopies copies) {
   /** Opens the sources without connecting. Content that {@code disk} has is not requested. */
   static TrustedSources open(NodeContext context, ComponentDiskCache disk) {
     List<Source> all = new ArrayList<>();
     List<ByteBudget> budgets = new ArrayList<>();
-    List<Source> unmetered = new ArrayList<>();
+    List<Source> counted = new ArrayList<>();
     all.add(new DirectorySource(context.self().directory().source()));
     for (SourceSettings each : context.settings().sources()) {
       Source source = Sources.open(each);
@@ -41,13 +42,16 @@ record TrustedSources(List<Source> all, List<ByteBudget> budgets, SourceCopies c
                 InstantSource.system());
         budgets.add(budget);
         source = new MeteredSource(source, budget);
-      } else {
-        unmetered.add(source);
+      } else if (!(source instanceof DirectorySource && context.self().address().isAdvertised())) {
+        counted.add(source);
       }
       all.add(new DeltaSource(source, disk::contentsLike, System::nanoTime));
     }
     return new TrustedSources(
-        List.copyOf(all), List.copyOf(budgets), new SourceCopies(List.copyOf(unmetered)));
+        List.copyOf(all),
+        List.copyOf(budgets),
+        new SourceCopies(
+            List.copyOf(counted), root -> context.registry().releases(root).size() == 1));
   }
 
   /** The used and the allowed bytes of each budget. */

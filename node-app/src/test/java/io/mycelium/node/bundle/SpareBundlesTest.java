@@ -54,6 +54,7 @@ final class SpareBundlesTest {
   private final Path inSource;
   private final Path inOtherSource;
   private final SourceCopies others;
+  private boolean hasOneRelease = true;
   @AutoClose private final ComponentDiskCache cache;
 
   SpareBundlesTest(@TempDir Path temp) throws IOException {
@@ -90,7 +91,8 @@ final class SpareBundlesTest {
         new SourceCopies(
             List.of(
                 new DirectorySource(temp.resolve("absent")),
-                new DirectorySource(temp.resolve("other"))));
+                new DirectorySource(temp.resolve("other"))),
+            _ -> hasOneRelease);
   }
 
   private void roundWhenSuperseded(Instant now) {
@@ -158,6 +160,7 @@ final class SpareBundlesTest {
     Files.write(inOtherSource, damaged);
 
     roundWhenSuperseded(EXPIRY);
+    assertThat(others.mayOffer(root)).isFalse();
     Files.write(inOtherSource, intact);
     roundWhenSuperseded(EXPIRY.plusSeconds(20));
     assertThat(cache.holdings()).hasSize(1);
@@ -167,9 +170,31 @@ final class SpareBundlesTest {
   }
 
   @Test
+  void anotherSource_doesNotCount_forAContentOfSeveralReleases() throws IOException {
+    Files.move(inSource, inOtherSource);
+    hasOneRelease = false;
+
+    roundWhenSuperseded(EXPIRY);
+
+    assertThat(cache.holdings()).hasSize(1);
+    assertThat(others.mayOffer(root)).isFalse();
+  }
+
+  @Test
+  void verifiedCopy_isNotRemembered() throws IOException {
+    Files.move(inSource, inOtherSource);
+    assertThat(others.verify(ContentLayout.of(bundle.manifest()), EXPIRY)).isTrue();
+    Files.delete(inOtherSource);
+
+    roundWhenSuperseded(EXPIRY);
+
+    assertThat(cache.holdings()).hasSize(1);
+  }
+
+  @Test
   void bundle_countsAsOffered_untilTheSourcesLackIt() throws IOException {
     ContentLayout layout = ContentLayout.of(bundle.manifest());
-    assertThat(new SourceCopies(List.of()).mayOffer(root)).isFalse();
+    assertThat(new SourceCopies(List.of(), _ -> true).mayOffer(root)).isFalse();
     assertThat(others.mayOffer(root)).isTrue();
 
     others.lookUp(layout, EXPIRY);
