@@ -1,7 +1,9 @@
 package io.mycelium.audit.proof;
 
 import io.mycelium.audit.views.EventView;
+import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.persistence.StoredRow;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +34,18 @@ final class EventLines {
 
   private EventLines() {}
 
-  static String json(StoredRow row) {
-    return Json.write(EventView.of(row).facts()) + "\n";
+  /** The event's line in the order's format; empty if the order's filter leaves it out. */
+  static String of(StoredRow row, ExportOrder order) {
+    Resource event = EventView.of(row);
+    if (!order.filter().passes(event)) {
+      return "";
+    }
+    return order.format() == ExportOrder.Format.CSV
+        ? csv(event.facts())
+        : Json.write(event.facts()) + "\n";
   }
 
-  static String csv(StoredRow row) {
-    Map<String, Object> facts = EventView.of(row).facts();
+  private static String csv(Map<String, Object> facts) {
     return COLUMNS.stream()
         .map(column -> cell(facts.getOrDefault(column, "")))
         .collect(Collectors.joining(",", "", "\r\n"));

@@ -317,7 +317,7 @@ public record JournalProof(
       if (row != null) {
         Instant time = row.envelope().time().wall();
         if (!time.isBefore(from) && !time.isAfter(to)) {
-          lines.write(csv ? EventLines.csv(row) : EventLines.json(row));
+          lines.write(EventLines.of(row, order));
         }
       }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.EventFilter;
 import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.fleet.api.NodeNames;
 import java.io.IOException;
@@ -57,7 +58,9 @@ final class DemandsTest {
     Countersignature ofAFork =
         new Countersignature(seen.witness(), seen.authority(), 5, seen.root(), seen.at());
     Path digests =
-        log.export(new ExportOrder(ExportOrder.Format.DIGESTS, null, null, false, List.of(5L)));
+        log.export(
+            new ExportOrder(
+                ExportOrder.Format.DIGESTS, null, null, false, List.of(5L), EventFilter.NONE));
 
     assertThat(verify(digests, seen)).returns(null, Verdict::fault).returns(0L, Verdict::events);
     assertThat(verify(log.export(), seen).notes())

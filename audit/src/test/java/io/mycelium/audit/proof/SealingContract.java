@@ -31,6 +31,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.MerkleRange;
 import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.fleet.api.EventFilter;
 import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
@@ -148,7 +149,13 @@ abstract class SealingContract {
     assertThat(log.proof().verdict(true, _ -> {}).fault()).isNull();
     Path digests =
         log.export(
-            new ExportOrder(ExportOrder.Format.DIGESTS, null, null, true, List.of(witnessed)));
+            new ExportOrder(
+                ExportOrder.Format.DIGESTS,
+                null,
+                null,
+                true,
+                List.of(witnessed),
+                EventFilter.NONE));
     assertThat(Verifier.ofFile(digests, _ -> {}).unproven()).isZero();
     assertThatThrownBy(log::verify).hasMessageContaining("the sealed file sealed-0");
   }

@@ -2,6 +2,7 @@ package io.mycelium.cli.audit;
 
 import io.mycelium.audit.proof.Countersignature;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.fleet.api.EventFilter;
 import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.fleet.routes.AuditApi;
 import java.io.IOException;
@@ -56,7 +57,8 @@ final class FleetExports {
                 null,
                 null,
                 true,
-                witnessed.stream().map(Countersignature::size).toList()),
+                witnessed.stream().map(Countersignature::size).toList(),
+                EventFilter.NONE),
             out);
       }
       return work.apply(file);

@@ -14,17 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param to its end, included; null for the end of the log
  * @param skipArchives whether archived events are left out
  * @param sizes numbers of events after which the file must show the root, for witnesses
+ * @param filter selects the lines of {@code jsonl} and {@code csv}
  */
 public record ExportOrder(
     Format format,
     @Nullable Instant from,
     @Nullable Instant to,
     boolean skipArchives,
-    List<Long> sizes) {
-  /** An order without sizes. */
+    List<Long> sizes,
+    EventFilter filter) {
+  /** An order without sizes or a filter. */
   public ExportOrder(
       Format format, @Nullable Instant from, @Nullable Instant to, boolean skipArchives) {
-    this(format, from, to, skipArchives, List.of());
+    this(format, from, to, skipArchives, List.of(), EventFilter.NONE);
   }
 
   /** The forms of an export. */
@@ -70,6 +72,10 @@ public record ExportOrder(
   /** Refuses a period that ends before it begins. */
   public ExportOrder {
     sizes = List.copyOf(sizes);
+    if (!filter.equals(EventFilter.NONE) && format != Format.JSONL && format != Format.CSV) {
+      throw new IllegalArgumentException(
+          "the format %s takes no filter of events; use jsonl or csv".formatted(format));
+    }
     if (from != null && to != null && from.isAfter(to)) {
       throw new IllegalArgumentException(
           "the period from %s to %s ends before it begins; exchange the times".formatted(from, to));

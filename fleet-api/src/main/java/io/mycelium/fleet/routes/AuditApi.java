@@ -42,12 +42,9 @@ public final class AuditApi {
           .with(
               query("after", long.class, "Only events after this index"),
               query("id", String.class, "Only persistence ids with this prefix"),
-              query(
-                  "node",
-                  String.class,
-                  "Only events of this node (name or id) and its instances, and events that name it. A page may then be empty; read on while next advances"),
               query("limit", long.class, "The maximum number of events in a page, 1 to 1000"),
               new Detail.Stream("The events event, each an Event"))
+          .with(eventFilters("; a page may then be empty, so read on while next advances"))
           .fails(INVALID);
 
   public static final Operation<Void, FleetAt> GET_FLEET_AT =
@@ -223,6 +220,7 @@ public final class AuditApi {
               SKIP_ARCHIVES,
               text("application/jsonl"),
               text("text/csv"))
+          .with(eventFilters("; for jsonl and csv"))
           .fails(INVALID);
 
   /** An event of the log. */
@@ -453,6 +451,25 @@ public final class AuditApi {
             summary)
         .with(time("at"), PROGRESS)
         .fails(INVALID);
+  }
+
+  private static Detail[] eventFilters(String remark) {
+    return new Detail[] {
+      query(
+          "search",
+          String.class,
+          "Only events whose entity, type, principal or fields contain this text, in any case"
+              + remark),
+      query("type", String.class, "Only events whose type begins with this text" + remark),
+      query("principal", String.class, "Only events whose principal contains this text" + remark),
+      query(
+          "node",
+          String.class,
+          "Only events of this node (name or id) and its instances, and events that name it"
+              + remark),
+      query("since", Times.class, "Only events from this time on" + remark),
+      query("until", Times.class, "Only events before this time" + remark)
+    };
   }
 
   static Detail time(String name) {

@@ -24,10 +24,30 @@ public final class ViewsApi {
 
   public static final Operation<Void, JsonNode> COUNT_TASKS =
       API.get(
-          "/v1/task-counts",
-          "countTasks",
-          json(JsonNode.class, Long.class),
-          "The number of listed tasks in each state");
+              "/v1/task-counts",
+              "countTasks",
+              json(JsonNode.class, Long.class),
+              "The number of listed tasks in each state; the filters select them, apart from the state")
+          .with(ResourcesApi.filters())
+          .fails(INVALID);
+
+  public static final Operation<Void, ListPage> LIST_OWNERS =
+      API.get(
+              "/v1/tasks/{task}/owners",
+              "listOwners",
+              list(OwnerFacts.class),
+              "The job, run, schedule, service, resident or task that has submitted a task, the nearest first")
+          .fails(INVALID);
+
+  public static final Operation<Arguments, Input> MAKE_INPUT =
+      API.post(
+              "/v1/components/{component}/input",
+              "makeInput",
+              json(Input.class),
+              "The input of an operation from arguments such as name=Ada; changes nothing")
+          .takes(json(Arguments.class), TasksApi.MAX_TASK_BYTES)
+          .with(Detail.IDEMPOTENT)
+          .fails(INVALID, ApiError.NOT_FOUND);
 
   public static final Operation<Void, NodeClock> GET_CLOCK =
       API.get(
@@ -93,6 +113,26 @@ public final class ViewsApi {
           .with(ResourcesApi.filters())
           .fails(INVALID);
 
+  /** The work that a task belongs to. */
+  public record OwnerFacts(
+      @Field(oneOf = "jobs schedules services residents tasks") String kind, String owner)
+      implements ApiRecord {}
+
+  /** The arguments of an operation of the newest release. */
+  public record Arguments(
+      @Field(required = true) String operation,
+      @Field(max = 1_000, value = "Each as key=value, or key:=JSON") List<String> arguments)
+      implements ApiRecord {}
+
+  /** An input, and the warnings about values that look like another type. */
+  public record Input(byte[] input, @Field(required = true) List<String> warnings)
+      implements ApiRecord {}
+
+  /** A time in which an attempt was paused. */
+  public record AttemptPause(
+      Instant from, @Field("Left out unless the attempt went on") @Nullable Instant to)
+      implements ApiRecord {}
+
   /** One attempt of a task. */
   public sealed interface AttemptFacts extends ApiRecord {
     /** The attempt's node, and since when the task had waited. */
@@ -101,6 +141,9 @@ public final class ViewsApi {
 
     /** The attempt's start. */
     record Running(Instant running) implements AttemptFacts {}
+
+    /** The pauses of an attempt that had some. */
+    record Paused(List<AttemptPause> pauses) implements AttemptFacts {}
 
     /** The attempt's end. */
     record Ended(Instant ended, String outcome, String reason) implements AttemptFacts {}

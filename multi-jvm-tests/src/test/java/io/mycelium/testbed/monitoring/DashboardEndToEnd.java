@@ -277,24 +277,9 @@ final class DashboardEndToEnd {
     browser.await("nav", "Greetings");
   }
 
-  /** Saves screenshots, and checks that a narrow page does not scroll sideways. */
   private void look(String view, String... texts) throws IOException {
     show(view, "main", texts);
-    Path folder = Files.createDirectories(Path.of("target", "screenshots"));
-    for (String mode : List.of("narrow", "dark", "light")) {
-      int width = mode.equals("narrow") ? 390 : 1280;
-      browser.devTools(
-          "Emulation.setDeviceMetricsOverride",
-          Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
-      Map<String, String> scheme =
-          Map.of("name", "prefers-color-scheme", "value", mode.equals("dark") ? "dark" : "light");
-      browser.devTools("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme)));
-      String name = view.replaceFirst("\\?.*", "").replace('/', '-');
-      browser.screenshot(folder.resolve("%s-%s.png".formatted(name, mode)));
-      assertThat(browser.script("return document.documentElement.scrollWidth").asInt())
-          .as("the width of %s, %s", view, mode)
-          .isLessThanOrEqualTo(width);
-    }
+    Screenshots.take(browser, view.replaceFirst("\\?.*", "").replace('/', '-'));
   }
 
   @Test

@@ -36,7 +36,7 @@ public final class DashboardProxy implements DashboardServer {
   /** The first parts that the pages use. The user's token may allow much more. */
   private static final List<String> FORWARDED =
       List.of(
-          "audit clock components config each-node events extensions files instances jobs memory nodes problems releases residents schedules services task-activity task-counts tasks volumes whoami"
+          "audit clock components config each-node events extensions files instances jobs memory nodes problems releases residents roles schedules services task-activity task-counts tasks volumes whoami"
               .split(" "));
 
   private final HttpApi http;
@@ -105,17 +105,23 @@ public final class DashboardProxy implements DashboardServer {
             .map(each -> Protocol.encode(each.getKey()) + "=" + Protocol.encode(each.getValue()))
             .collect(Collectors.joining("&"));
     try {
-      if (path.startsWith("/v1/audit/verify?") || path.startsWith("/v1/audit/why/")) {
+      if (Stream.of("verify?", "why/", "attestations/")
+          .anyMatch(is -> path.startsWith("/v1/audit/" + is))) {
         return awaited(fleet, path + query);
       }
-      if (method.equals("GET") && path.startsWith("/v1/files/") && path.endsWith("/content?")) {
+      boolean isFile = path.startsWith("/v1/files/");
+      if (method.equals("GET")
+          && ((isFile && path.endsWith("/content?")) || path.equals("/v1/audit/export?"))) {
         return new ApiResponse.Download(
             "application/octet-stream", out -> download(fleet, path + query, out));
       }
       return ApiResponse.ok(
           method.equals("GET")
               ? fleet.get(path + query)
-              : fleet.post(path + query, "application/json", request.body()));
+              : fleet.post(
+                  path + query,
+                  isFile ? "application/octet-stream" : "application/json",
+                  request.body()));
     } catch (RefusedException e) {
       throw error(e);
     }

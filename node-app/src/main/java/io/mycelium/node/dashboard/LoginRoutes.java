@@ -32,7 +32,8 @@ public final class LoginRoutes implements BrowserLogins {
   private static final Pattern ACTIONS =
       Pattern.compile(
           "/v1/(tasks(/[^/]+/(cancel|retry))?|nodes/[^/]+/(drain|resume|promote|demote)"
-              + "|jobs/[^/]+/(cancel|retry)|components/[^/]+/rollout/abort)");
+              + "|jobs/[^/]+/(cancel|retry)|components/[^/]+/(rollout/abort|input)"
+              + "|files/[0-9a-f]{64}/[0-9]+/(store|parts/[0-9]+))");
 
   private final Logins logins;
   private final Tokens tokens;

@@ -13,6 +13,9 @@ export const whoami = () => watch('/v1/whoami', { limitMs: 8000 });
 
 export const mayAct = () => ['OPERATOR', 'ADMIN'].includes(whoami().data?.role.toUpperCase());
 
+/** A login that is limited to components can't change nodes or read the event log. */
+export const isLimited = () => whoami().data?.components?.length > 0;
+
 export function tell(kind, text) {
   toast = { kind, text };
   clearTimeout(toastTimer);
@@ -25,6 +28,11 @@ export function tell(kind, text) {
 function dismiss() {
   toast = undefined;
   redraw();
+}
+
+/** An error concerns the view in which it arose. */
+export function dismissError() {
+  if (toast?.kind === 'bad') dismiss();
 }
 
 /** Sends a change. One that starts work on the node, as a drain does, is repeated until that ends. */

@@ -3,6 +3,7 @@
 /** The path below which a proxy serves the node; empty without one. */
 const PREFIX = new URL('..', location).pathname.slice(0, -1);
 const KEY = `mycelium-key${PREFIX}`;
+const INTERRUPTED = `mycelium-view${PREFIX}`;
 const STARTED = `mycelium-login${PREFIX}`;
 
 /** A refusal of the node, or status 0 if it did not answer. */
@@ -20,6 +21,13 @@ export class ApiError extends Error {
 
 /** Why the node has ended the login, if it has. */
 export let endedBecause;
+
+/** The view that was open when the node ended the login. A link of the command opens in another tab. */
+export function takeInterruptedView() {
+  const view = localStorage.getItem(INTERRUPTED);
+  localStorage.removeItem(INTERRUPTED);
+  return view;
+}
 
 export const isLoggedIn = () => localStorage.getItem(KEY) !== null;
 
@@ -55,6 +63,7 @@ export async function request(path, { method = 'GET', body, limitMs, signal, bin
     // Another tab may have logged in since.
     if (error.status === 401 && localStorage.getItem(KEY) === key) {
       localStorage.removeItem(KEY);
+      if (key && location.hash.startsWith('#/')) localStorage.setItem(INTERRUPTED, location.hash);
       endedBecause = error.message;
     }
     throw error;
@@ -74,10 +83,11 @@ export async function logInWithToken(token) {
   }
   const headers = { Authorization: `Bearer ${token}` };
   await logInWithCode((await send('codes', { method: 'POST', headers })).code);
+  takeInterruptedView();
 }
 
-/** The provider by which people log in; empty if there is none. */
-export const provider = () => send('/v1/login', {}).then((offer) => offer.issuer, () => '');
+/** The provider by which people log in; empty if there is none, and undefined if the node can't say now. */
+export const provider = () => send('/v1/login', {}).then((offer) => offer.issuer, (error) => (error.passing ? undefined : ''));
 
 const post = (path, fields) =>
   send(path, { method: 'POST', body: JSON.stringify({ ...fields, 'redirect-uri': location.origin + location.pathname }) });

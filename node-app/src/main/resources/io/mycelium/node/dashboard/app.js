@@ -1,6 +1,6 @@
 // The frame around the views: navigation, the state of the connection, and the login.
-import { overlays, tell, whoami } from './actions.js';
-import { isLoggedIn, logInWithCode, logOut, request, returnFromProvider } from './api.js';
+import { dismissError, overlays, tell, whoami } from './actions.js';
+import { isLoggedIn, logInWithCode, logOut, request, returnFromProvider, takeInterruptedView } from './api.js';
 import { auditView } from './audit.js';
 import { componentView, componentsView } from './components.js';
 import { eventsView } from './events.js';
@@ -14,6 +14,7 @@ import { residentView, residentsView } from './residents.js';
 import { readRoute, route } from './route.js';
 import { serviceView, servicesView } from './services.js';
 import { Pending, factsOf, forget, onRedraw, redraw, trouble, watch } from './store.js';
+import { scheduleView } from './schedules.js';
 import { settingsView } from './settings.js';
 import { submitView } from './submit.js';
 import { declaredTables, extensions, kindView, tableView, unknownView } from './tables.js';
@@ -45,6 +46,7 @@ const VIEWS = new Map(Object.entries({
   tasks: ['tasks', tasksView, taskView],
   submit: ['tasks', submitView],
   jobs: ['jobs', jobsView, jobView],
+  schedules: ['jobs', jobsView, scheduleView],
   services: ['services', servicesView, serviceView],
   residents: ['residents', residentsView, residentView],
   events: ['events', eventsView],
@@ -54,8 +56,8 @@ const VIEWS = new Map(Object.entries({
 }));
 
 const TABLE_ICON = 'M4 5h16v14H4zM4 10h16M10 10v9';
-/** The kinds of work without a view; the view of jobs shows the schedules. */
-const PLAIN_KINDS = KINDS.filter(({ name, work }) => work && !VIEWS.has(name) && name !== 'schedules');
+/** The kinds of work without a view. */
+const PLAIN_KINDS = KINDS.filter(({ name, work }) => work && !VIEWS.has(name));
 const THEMES = ['system', 'light', 'dark'];
 let answeredAt = now();
 let focusWanted = false;
@@ -77,13 +79,15 @@ function content([, list, single] = []) {
 function banner(error) {
   if (error?.passing) {
     return notice('bad', el('strong', `Connection lost: ${error.message}. `),
-      `This is the fleet as of ${localTime(answeredAt)}. The page keeps trying, but can't change to another node; `,
-      el('code', 'mycelium dashboard --proxy'), ' can.');
+      `This is the fleet as of ${localTime(answeredAt)}. The page keeps trying, but can't change to another address.`);
   }
   answeredAt = now();
   const other = trouble();
   return other && notice('warn', el('strong', 'Not up to date: '), `${named(other.message)}.`);
 }
+
+const limitNotice = (who) => who?.components?.length > 0
+  && notice('plain', `Your login is limited to the components ${who.components.join(', ')}. The views leave out all others.`);
 
 function themeButton() {
   const theme = localStorage.getItem('mycelium-theme') ?? THEMES[0];
@@ -95,6 +99,7 @@ function themeButton() {
 }
 
 async function leave() {
+  dismissError();
   await logOut().catch((error) => tell('warn', `Logged out in this browser; ${error.message}.`));
   redraw();
 }
@@ -128,7 +133,7 @@ function shell() {
   return el('.shell',
     el('button.skip', { onClick: focusHeading }, 'Skip to the content'),
     sidebar(views?.[0], who, tables),
-    el('main', el('.banner', { role: 'alert' }, banner(who.error)), el('', { key: route.base }, shown)));
+    el('main', el('.banner', { role: 'alert' }, banner(who.error)), limitNotice(who.data), el('', { key: route.base }, shown)));
 }
 
 function focusHeading() {
@@ -163,12 +168,13 @@ async function logIn(code) {
 async function navigate(event) {
   const code = /^#login=([\w-]+)/.exec(location.hash)?.[1];
   if (code) {
-    history.replaceState(null, '', '#/fleet');
+    history.replaceState(null, '', takeInterruptedView() ?? '#/fleet');
     await logIn(code).catch((error) => tell('bad', `${capital(error.message)}.`));
   }
   const before = route.base;
   readRoute();
   if (event && route.base !== before) {
+    if (!code) dismissError();
     focusWanted = true;
     scrollTo(0, 0);
   }

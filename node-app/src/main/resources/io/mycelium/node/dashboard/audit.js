@@ -17,10 +17,16 @@ function slider(period, at) {
   const most = Math.max(1, ...period.changes);
   const exact = (event) => {
     const typed = Date.parse(event.target.value);
-    if (typed >= from) setTime(typed);
+    // The field has no milliseconds.
+    const isInLog = typed >= from - 1000 && typed <= to;
+    event.target.setCustomValidity(isInLog ? '' : `The log runs from ${localTime(from)} to now; enter a time between them.`);
+    if (event.target.reportValidity()) setTime(Math.max(typed, from));
   };
   const showTime = (input) => {
-    if (input && input !== document.activeElement) input.value = localIso(time).slice(0, 19);
+    if (input && input !== document.activeElement) {
+      input.value = localIso(time).slice(0, 19);
+      input.setCustomValidity('');
+    }
   };
   return el('.card.slider',
     el('header',

@@ -1,5 +1,5 @@
 // The components, and one with its releases and its rollout.
-import { action, mayAct } from './actions.js';
+import { action, isLimited, mayAct } from './actions.js';
 import { path, withQuery } from './api.js';
 import { bytes, capital, count, groups, named, plural, shortId, sum } from './format.js';
 import { instanceTable, isCached, isLoaded, liveSlots } from './nodes.js';
@@ -37,7 +37,7 @@ export function componentsView() {
         const rollout = rolloutOf(is);
         return rollout ? [badge(rollout.stage), ` ${rollout.from} → ${rollout.to}`] : none();
       }, 'nowrap'],
-    ], search ? empty('No component matches') : empty('Nothing is published',
+    ], search || isLimited() ? empty('No component matches') : empty('Nothing is published',
       ['Publish the bundled components with ', el('code', 'mycelium release install-bundled'), '.'])),
   ];
 }
@@ -75,7 +75,7 @@ export function componentView(name) {
       mayAct() && el('a.button.primary', { href: withQuery('#/submit', { component: name }) }, 'Submit a task')),
     component.unresolved?.map((reason) => el('.notice.warn', reason)),
     rollout && section('Rollout', rolloutCard(name, rollout, instances)),
-    section('Nodes', instanceTable(instances, 'Node')),
+    section('Nodes', instanceTable(instances.filter((is) => is.slots.length > 0 || is.bundles.length > 0), 'Node')),
     section('Releases', table(factsOf(published), (is) => is.release, [
       ['Version', (is) => is.release.split('@')[1]],
       ['State', (is) => [badge(is.state), is.reason && ` ${is.reason}`]],

@@ -31,9 +31,13 @@ async function save(name, key, content) {
 }
 
 /** A button that saves the parts which `content` resolves to. */
-export const downloadButton = (name, content, key = name) =>
+export const downloadButton = (name, content, key = name, label = 'Download') =>
   el('button', { disabled: saving.has(key), 'aria-label': `Download ${name}`, onClick: () => save(name, key, content) },
-    saving.has(key) ? 'Downloading…' : 'Download');
+    saving.has(key) ? 'Downloading…' : label);
+
+/** A button that saves the answer of a path. */
+export const answerButton = (label, name, address) =>
+  downloadButton(name, async () => [await request(address, { binary: true, limitMs: LIMIT_MS })], address, label);
 
 const contentOf = (file, task) => request(withQuery(path`/v1/files/${file.digest}/content`, { task }), { binary: true, limitMs: LIMIT_MS });
 

@@ -1,5 +1,5 @@
 // The fleet, and one node.
-import { action } from './actions.js';
+import { action, isLimited } from './actions.js';
 import { path, withQuery } from './api.js';
 import { bytes, capital, count, named, nodeName, plural, sum, words } from './format.js';
 import { answers, instanceTable, isLoaded, kindOf, memoryOf, reservation, zones } from './nodes.js';
@@ -51,7 +51,18 @@ export function fleetView() {
   ];
 }
 
+/** What a demotion leads to, by the roles of the other nodes. */
+function demotionEffect(node) {
+  const roles = watch('/v1/roles', { every: 5000 }).data;
+  const hasSuccessor = factsOf(roles).some((other) => other.node !== node.node && other.kind === 'rhizomorph' && other.ready);
+  return hasSuccessor ? 'It becomes a rhizomorph when another node has taken over its role.'
+    : `${roles ? 'No other node is ready to take over' : 'It is not known whether another node can take over'}. With fewer sclerotia, the loss of one more can hold back new releases.`;
+}
+
 function nodeActions(node) {
+  if (isLimited()) {
+    return [];
+  }
   const name = nodeName(node.node);
   const order = (verb) => path`/v1/nodes/${node.node}/${verb}`;
   // With an id, following the work does not undo what another operator orders meanwhile.
@@ -63,9 +74,11 @@ function nodeActions(node) {
       question: `Promote ${name}?`, effect: 'It becomes a sclerotium. If there are enough of those, another one gives up the role.',
     }) : action({
       label: 'Demote', path: order('demote'), done: `The demotion of ${name} has begun.`,
-      question: `Demote ${name}?`, effect: 'It becomes a rhizomorph when another node has taken over its role.',
+      question: `Demote ${name}?`, effect: demotionEffect(node),
     })),
-    node.drained ? action({ label: 'Resume', path: work('resume'), done: `${name} takes tasks again.` }) : action({
+    node.drained ? action({
+      label: 'Resume', path: work('resume'), done: answers(node) ? `${name} takes tasks again.` : `${name} is resumed, and takes tasks when it returns.`,
+    }) : action({
       label: 'Drain', path: work('drain'), done: `${name} is drained.`,
       question: `Drain ${name}?`, effect: 'It takes no new tasks until it is resumed. Its running tasks go on.',
     }),

@@ -75,10 +75,17 @@ export function learnNames(nodes) {
 
 export const nodeName = (id) => nodeNames.get(id) ?? shortId(id);
 
+/** The id of the node with this name, if there is one. */
+export const nodeNamed = (name) => [...nodeNames].find(([, each]) => each === name)?.[0];
+
+/** A duration of ISO 8601, such as PT2M8S. */
+const readable = (whole, ...parts) => ['h', 'min', 's'].flatMap((unit, index) => (parts[index] ? `${parts[index]} ${unit}` : [])).join(' ') || whole;
+
 /** A message of the fleet, with the names of nodes for their ids and other ids shortened. */
 export const named = (text, other = shortId) =>
   text.replace(/(\b[Nn]ode (?:peer:)?)?\b([0-9a-f]{64})\b/g, (_, prefix, id) =>
-    nodeNames.get(id) ?? (prefix ?? '') + other(id));
+    nodeNames.get(id) ?? (prefix ?? '') + other(id))
+    .replace(/(?<=\bbackoff (?:of )?)PT(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?/g, readable);
 
 /** The first line of a reason, without the code or the class of an exception that has a message. */
 export const headline = (reason) => named(reason.split('\n', 1)[0]).replace(/^((\w+\.)+[\w$]+(Exception|Error):|\[[a-z0-9-]+]) /, '');

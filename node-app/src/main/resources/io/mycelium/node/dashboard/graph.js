@@ -1,8 +1,8 @@
 // Where the steps of a run and the edges between them are drawn, in pixels.
 import { groups, sum } from './format.js';
 
-const WIDTH = 232;
-const GAP_X = 48;
+const WIDTH = 204;
+const GAP_X = 40;
 const GAP_Y = 20;
 
 /** Puts each step in the column after the last one that it needs; it must come after those. */

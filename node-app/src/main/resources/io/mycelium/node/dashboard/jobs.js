@@ -1,8 +1,9 @@
-// Jobs with their items, and schedules.
+// Jobs with their items.
 import { action } from './actions.js';
 import { path, withQuery } from './api.js';
-import { count, localTime, named, plural } from './format.js';
+import { count, named, plural } from './format.js';
 import { route } from './route.js';
+import { scheduleTable } from './schedules.js';
 import { factsOf, need, redraw, watch } from './store.js';
 import { badge, componentLink, el, empty, facts, filter, header, jobLink, meter, none, pager, section, table, taskLink, when, whyLink } from './ui.js';
 import { summaries } from './usage.js';
@@ -12,23 +13,6 @@ const PAGE = 50;
 const states = (...names) => el('.filters', filter('state', names.map((name) => [name, name])));
 const progress = (job) => [meter((job.succeeded + job.failed) / job.items, job.failed ? 'bad' : 'good'),
   ` ${job.succeeded} of ${job.items} succeeded`, job.failed > 0 && `, ${job.failed} failed`];
-
-function lastRun({ runs, items }) {
-  const last = runs.at(-1);
-  const runLink = items > 0 ? jobLink : taskLink;
-  return last ? [badge(last.state), ' ', ['skipped', 'queued'].includes(last.state) ? last.run : runLink(last.run)] : none();
-}
-
-const SCHEDULE_COLUMNS = [
-  ['Schedule', (is) => el('strong', is.schedule), 'id'],
-  ['State', (is) => badge(is.state)],
-  ['Component', (is) => componentLink(is.component)],
-  ['Times', (is) => [el('code', is.cron), ` ${is['time-zone']}`]],
-  ['Next', (is) => (is.next ? localTime(is.next) : none()), 'nowrap'],
-  ['Last run', lastRun],
-  ['Reason', (is) => named(is.reason), 'detail'],
-  ['', (is) => whyLink('schedules', is.schedule), 'right'],
-];
 
 const JOB_COLUMNS = [
   ['Job', (is) => jobLink(is.job), 'id'],
@@ -89,10 +73,9 @@ export function jobsView() {
   return [
     header('Jobs', 'One task for each item, now or on a schedule'),
     states('running', 'succeeded', 'failed', 'cancelled'),
-    table(factsOf(jobs), (is) => is.job, JOB_COLUMNS, empty('No jobs', 'mycelium run --each starts one.')),
+    table(factsOf(jobs), (is) => is.job, JOB_COLUMNS, state ? empty('No job matches') : empty('No jobs', 'mycelium run --each starts one.')),
     pager(jobs),
-    section('Schedules',
-      table(factsOf(schedules), (is) => is.schedule, SCHEDULE_COLUMNS, empty('No schedules', 'mycelium schedule add adds one.'))),
+    section('Schedules', scheduleTable(schedules)),
   ];
 }
 

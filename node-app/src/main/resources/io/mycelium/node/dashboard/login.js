@@ -11,8 +11,10 @@ function providerButton() {
   if (issuer === undefined) {
     issuer = '';
     provider().then((found) => {
-      issuer = found;
-      redraw();
+      setTimeout(() => {
+        issuer = found;
+        redraw();
+      }, found === undefined ? 2000 : 0);
     });
   }
   const onClick = () => goToProvider().catch((error) => tell('bad', `${capital(error.message)}.`));

@@ -3,7 +3,7 @@ import { path, request } from './api.js';
 import { downloadButton } from './files.js';
 import { localTime, plural, zone } from './format.js';
 import { route, setQuery } from './route.js';
-import { watch } from './store.js';
+import { redraw, watch } from './store.js';
 import { el, empty, loading, notice } from './ui.js';
 
 const SHOWN_LINES = 200;
@@ -20,19 +20,34 @@ async function wholeLog(base) {
   return parts;
 }
 
+/** The lines of a log that its reader has scrolled up in, which stay until they return to its end. */
+let held;
+addEventListener('hashchange', () => (held = undefined));
+
+function onScroll({ target }, base, lines) {
+  // The column is reversed, so its end is at zero.
+  const isAtEnd = target.scrollTop > -4;
+  if (isAtEnd === (held?.base === base)) {
+    held = isAtEnd ? undefined : { base, lines };
+    redraw();
+  }
+}
+
 function attemptLog(task, { attempt, ended }) {
   const base = path`/v1/tasks/${task}/log?attempt=${attempt}`;
   const { data, error } = watch(`${base}&tail=${SHOWN_LINES}`, { every: (page) => (ended && page?.ended ? 30_000 : 1000) });
-  const lines = data?.items ?? [];
+  const isHeld = held?.base === base;
+  const lines = isHeld ? held.lines : data?.items ?? [];
   return el('.attempt-log', { key: attempt },
     el('header', el('strong', `Attempt ${attempt}`),
       lines[0]?.facts.time && el('span.muted', `Times in ${zone(lines[0].facts.time)}`),
       (lines.length >= SHOWN_LINES || data?.more) && el('span.muted', `From the last ${plural(SHOWN_LINES, 'line')}`),
+      isHeld && !ended && el('span.muted', 'Scroll to the end for newer lines'),
       lines.length > 0 && downloadButton(`${task}-${attempt}.log`, () => wholeLog(base))),
     !data && (error ? notice('bad', error.message) : loading()),
     data && lines.length === 0 && el('p.muted', 'No log lines'),
     // The reversed column keeps the view at the end until the reader scrolls.
-    lines.length > 0 && el('.card.log', { tabIndex: 0, role: 'log', 'aria-label': `Log of attempt ${attempt}` },
+    lines.length > 0 && el('.card.log', { tabIndex: 0, role: 'log', 'aria-label': `Log of attempt ${attempt}`, onScroll: (event) => onScroll(event, base, lines) },
       el('', lines.map(({ facts }) => el('', { class: facts.notice && 'muted' },
         facts.time && el('time.muted', { dateTime: facts.time, title: localTime(facts.time) }, `${localTime(facts.time).slice(11, 19)} `),
         facts.line)))));

@@ -1,4 +1,5 @@
 // Nodes and their instances, as the present and the past both show them.
+import { isLimited } from './actions.js';
 import { path } from './api.js';
 import { bytes, byText, capital, groups, nodeName, plural, sum, words } from './format.js';
 import { explained } from './terms.js';
@@ -59,7 +60,7 @@ function card(node, instances, { at, reserved, measured }) {
       memory('Reserved', reserved(loaded), limit), memory('Used', own?.['used-bytes'], limit),
       own?.programs > 0 && el('.usage', el('span.muted', 'Programs'), el('span'), el('span', bytes(own.programs)))),
     el('.chips', loaded.map((instance) => chip(instance, at)),
-      loaded.length === 0 && el('span.muted', 'Nothing loaded'),
+      loaded.length === 0 && el('span.muted', isLimited() ? 'None of your components is loaded' : 'Nothing loaded'),
       cached.length > 0 && el('span.muted', { title: cached.map((is) => is.component).join(', ') }, `· ${cached.length} cached`)));
 }
 

@@ -1,5 +1,5 @@
 // Services with their replicas.
-import { path } from './api.js';
+import { path, withQuery } from './api.js';
 import { named } from './format.js';
 import { factsOf, need, watch } from './store.js';
 import { badge, componentLink, empty, facts, header, link, nodeLink, none, section, table, taskLink, whyLink } from './ui.js';
@@ -42,7 +42,7 @@ export function serviceView(name) {
       ['Host names', (service.hosts ?? []).join(', ')], ['Addresses', service.addresses.join(', ')],
       ['Replicas', service.replicas], ['Healthy', healthy(service)],
       ['Open connections', String(service['open-connections'])], ['Reason', named(service.reason)]),
-    section('Replicas',
+    section(['Replicas', link(withQuery('#/tasks', { search: `service.${service.service}.` }), 'All, also ended ones')],
       table([...service.endpoints, ...service.others], (is) => is.task, REPLICA_COLUMNS, empty('No replicas'))),
   ];
 }

@@ -1,64 +1,110 @@
 // The form that submits a task.
-import { act, mayAct, tell, whoami } from './actions.js';
-import { path } from './api.js';
-import { byText, nodeName } from './format.js';
+import { mayAct, tell, whoami } from './actions.js';
+import { ApiError, path, request } from './api.js';
+import { byText, bytes, capital, named, nodeName, sum } from './format.js';
 import { route, setQuery } from './route.js';
-import { factsOf, need, watch } from './store.js';
-import { el, empty, header } from './ui.js';
+import { factsOf, need, redraw, watch } from './store.js';
+import { el, empty, header, meter, notice } from './ui.js';
+import { upload } from './upload.js';
 
 const newId = () => `task-${crypto.getRandomValues(new Uint32Array(2)).reduce((id, part) => id + part.toString(36), '')}`;
 
 /** The id stays until the task is accepted, so that submitting twice makes one task. */
 let proposedId = newId();
 
+/** The bytes `sent` and their `total`, while a submission is under way. */
+let sending;
+
 const base64 = (text) => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));
+
+const post = (address, fields) => request(address, { method: 'POST', body: JSON.stringify(fields) });
+
+/** JSON goes as it was typed, since parsing would round long numbers. The node reads arguments. */
+function inputOf(text, component, operation) {
+  if (/^\s*[^\s=:"{[][^=:\n]*:?=/.test(text) || !text.trim()) {
+    return post(path`/v1/components/${component}/input`, { operation, arguments: text.split(/\r?\n/).filter((line) => line.trim()) });
+  }
+  try {
+    JSON.parse(text);
+  } catch (error) {
+    throw new ApiError(400, `the input is neither lines such as name=Ada nor JSON (${error.message})`);
+  }
+  return { input: base64(text.trim()), warnings: [] };
+}
+
+const exists = (id) => request(path`/v1/tasks/${id}`).then(({ name }) => name === id, (error) => (error.passing ? Promise.reject(error) : false));
+
+async function submit(form, chosen) {
+  const id = form.task.trim() || proposedId;
+  const { component, node } = form;
+  const operation = form.operation.trim();
+  const { input, warnings } = await inputOf(form.input, component, operation);
+  const files = await upload(chosen, (sent) => {
+    sending.sent = sent;
+    redraw();
+  });
+  const existed = await exists(id);
+  await post('/v1/tasks', { id, component, operation, node, input, files });
+  proposedId = newId();
+  location.hash = path`#/tasks/${id}`;
+  const notes = existed ? ['For a new run, give another id.'] : warnings;
+  tell(notes.length > 0 ? 'warn' : 'good', [`Task ${id} ${existed ? 'exists already, so nothing new was started' : 'is submitted'}.`, ...notes].join(' '));
+}
 
 async function onSubmit(event) {
   event.preventDefault();
-  const form = Object.fromEntries(new FormData(event.target));
-  const input = form.input.trim() || '{}';
+  const files = [...event.target.elements.files.files];
+  sending = { sent: 0, total: sum(files, (file) => file.size) };
+  redraw();
   try {
-    JSON.parse(input);
+    await submit(Object.fromEntries(new FormData(event.target)), files);
   } catch (error) {
-    tell('bad', `The input is not JSON: ${error.message}`);
-    return;
+    tell('bad', `${capital(named(error.message))}${error.status === 0 ? '; the task may have been submitted' : ''}.`);
   }
-  const id = form.task.trim() || proposedId;
-  // The input goes as it was typed, since parsing would round long numbers.
-  const task = { id, component: form.component, operation: form.operation.trim(), node: form.node, input: base64(input) };
-  if (await act('/v1/tasks', `Task ${id} is submitted.`, JSON.stringify(task))) {
-    proposedId = newId();
-    location.hash = path`#/tasks/${id}`;
-  }
+  sending = undefined;
+  redraw();
 }
 
 const field = (label, control, hint) => el('label', label, control, hint && el('span.note', hint));
 
+const choice = (name, value, names, onChange) => el('select', { name, value, required: true, onChange: ({ target }) => onChange(target.value) },
+  el('option', { value: '' }, 'Choose…'), names.map((each) => el('option', { key: each, value: each }, each)));
+
+/** A component that lists no operations takes any. */
+function operationControl(names, chosen) {
+  const choose = (operation) => setQuery({ operation });
+  return names.length > 0 ? choice('operation', chosen, names, choose)
+    : el('input', { name: 'operation', required: true, autocomplete: 'off', value: chosen, onInput: ({ target }) => choose(target.value) });
+}
+
+/** The name in the address, or the only one if the address has none. */
+const chosenAmong = (names, asked) => (asked ? names.find((name) => name === asked) : names.length === 1 && names[0]) || '';
+
 export function submitView() {
   const [components, nodes] = need(watch('/v1/components', { every: 15_000 }), watch('/v1/nodes', { every: 15_000 }), whoami())
     .slice(0, 2).map(factsOf);
-  const component = components.find((is) => is.component === route.query.component) ?? components[0];
-  if (!mayAct() || !component) {
-    return [header('Submit a task'), mayAct() ? empty('Nothing is published') : empty('Submitting needs the role operator', 'A viewer only looks.')];
+  if (!mayAct() || components.length === 0) {
+    return [header('Submit a task'), mayAct() ? empty('There is no component to run') : empty('Submitting needs the role operator', 'A viewer only looks.')];
   }
-  const operation = new Map(Object.entries(component.operations)).get(route.query.operation);
+  const names = components.map((is) => is.component);
+  const name = chosenAmong(names, route.query.component);
+  const operations = new Map(Object.entries(components.find((is) => is.component === name)?.operations ?? {}));
+  const chosen = operations.size > 0 ? chosenAmong([...operations.keys()], route.query.operation) : route.query.operation ?? '';
+  const operation = operations.get(chosen);
   return [
     header('Submit a task', 'The fleet chooses a node, and loads the component there'),
+    !name && route.query.component && notice('warn', `There is no component '${route.query.component}'; choose one.`),
     el('form.card', { onSubmit },
-      field('Component', el('select', {
-        name: 'component', value: component.component,
-        onChange: (event) => setQuery({ component: event.target.value, operation: '' }),
-      }, components.map((is) => el('option', { key: is.component, value: is.component }, is.component)))),
-      field('Operation', el('input', {
-        name: 'operation', list: 'operations', required: true, autocomplete: 'off', value: route.query.operation ?? '',
-        onInput: (event) => setQuery({ operation: event.target.value }),
-      }), operation?.description ?? Object.keys(component.operations).join(', ')),
-      el('datalist', { id: 'operations' }, Object.keys(component.operations).map((value) => el('option', { value }))),
-      field('Input', el('textarea', { name: 'input', rows: 5, placeholder: '{}', spellcheck: false }),
-        operation?.inputs ? `JSON with the fields ${operation.inputs}` : 'JSON'),
+      field('Component', choice('component', name, names, (component) => setQuery({ component, operation: '' }))),
+      field('Operation', operationControl([...operations.keys()], chosen), operation?.description),
+      field('Input', el('textarea', { name: 'input', rows: 5, placeholder: 'name=Ada', spellcheck: false }),
+        `One argument on each line, or JSON.${operation?.inputs ? ` The operation takes ${operation.inputs}.` : ''}`),
+      field('Files', el('input', { name: 'files', type: 'file', multiple: true })),
       field('Node', el('select', { name: 'node' }, el('option', { value: '' }, 'Any node'),
         nodes.toSorted(byText((is) => nodeName(is.node))).map((is) => el('option', { key: is.node, value: is.node }, nodeName(is.node))))),
       field('Task id', el('input', { name: 'task', placeholder: proposedId, autocomplete: 'off' })),
-      el('.actions', el('button.primary', 'Submit'))),
+      sending?.total > 0 && el('.usage.wide', { role: 'status' }, el('span.muted', 'Uploading'), meter(sending.sent / sending.total, 'busy'),
+        el('span', `${bytes(sending.sent)} of ${bytes(sending.total)}`)),
+      el('.actions', el('button.primary', { disabled: Boolean(sending) }, 'Submit'))),
   ];
 }

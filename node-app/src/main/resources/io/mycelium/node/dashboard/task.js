@@ -1,25 +1,33 @@
 // One task: why it waits, its attempts, its logs, its files and its result.
-import { action } from './actions.js';
-import { path } from './api.js';
-import { fileTable } from './files.js';
-import { byText, capital, duration, localTime, named, nodeName, now } from './format.js';
+import { action, isLimited } from './actions.js';
+import { path, request } from './api.js';
+import { downloadButton, fileTable } from './files.js';
+import { byText, capital, duration, localTime, named, nodeName, now, plural, sum } from './format.js';
 import { logs } from './logs.js';
 import { route } from './route.js';
 import { stepsOf } from './steps.js';
 import { factsOf, need, watch } from './store.js';
 import { hasEnded } from './tasks.js';
 import { textBlock } from './text.js';
-import { badge, commas, componentLink, el, facts, header, jobLink, meter, nodeLink, notice, section, table, taskLink, tone, whyLink } from './ui.js';
+import { badge, commas, componentLink, el, facts, header, jobLink, link, meter, nodeLink, notice, section, table, taskLink, tone, whyLink } from './ui.js';
 import { attemptUsage, figures } from './usage.js';
 
-function taskActions({ task, state, content }) {
+const ownerLinks = (owners) => commas(owners.map(({ kind, owner }) => [`${kind.slice(0, -1)} `, link(path`#/${kind}/${owner}`, owner)]));
+
+/** The file of `audit attest`. */
+const proofButton = ({ task }) => downloadButton(`${task}.proof.json`,
+  async () => [JSON.stringify((await request(path`/v1/audit/attestations/tasks/${task}`, { limitMs: 3_600_000 })).proof)], `proof of ${task}`, 'Download proof');
+
+function taskActions({ task, state, content }, owners) {
   if (!hasEnded({ state })) {
     return action({
       label: 'Cancel task', danger: true, path: path`/v1/tasks/${task}/cancel`, done: `Task ${task} is told to stop.`,
       question: `Cancel task ${task}?`, effect: 'Its attempt is stopped, and no other one follows.',
     });
   }
-  return state !== 'succeeded' && content !== 'erased' && action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
+  // The task of a job, a service or a resident runs again only through its owner.
+  const isOwned = ['jobs', 'services', 'residents'].includes(owners?.[0]?.kind);
+  return state !== 'succeeded' && content !== 'erased' && owners && !isOwned && action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
 }
 
 function timeline(attempts) {
@@ -33,17 +41,20 @@ function timeline(attempts) {
   return el('.card.attempts', attempts.map((attempt) => {
     const [waiting, placed, end] = [Date.parse(attempt.waiting), Date.parse(attempt.placed), endOf(attempt)];
     const running = attempt.running ? Date.parse(attempt.running) : end;
-    const state = attempt.outcome ?? (attempt.running ? 'running' : 'preparing');
+    const pauses = (attempt.pauses ?? []).map((pause) => [Math.max(running, Date.parse(pause.from)), pause.to ? Date.parse(pause.to) : end]);
+    const isPaused = pauses.length > 0 && !attempt.pauses.at(-1).to;
+    const state = attempt.outcome ?? (isPaused ? 'paused' : attempt.running ? 'running' : 'preparing');
     return el('.attempt', { key: attempt.attempt },
       el('', el('strong', `Attempt ${attempt.attempt}`), ' on ', nodeLink(attempt.node)),
       el('.lane', { 'aria-hidden': true }, bar('plain', 'waited', waiting, placed), bar('warn', 'prepared', placed, running),
-        attempt.running && bar(tone(state), 'ran', running, end)),
+        attempt.running && bar(tone(attempt.outcome ?? 'running'), 'ran', running, end), pauses.map((pause) => bar('warn', 'paused', ...pause))),
       el('.right', duration(end - placed), ' ', badge(state)),
       ['lost', 'failed'].includes(attempt.outcome) && el('p.note', `Reason: ${named(attempt.reason.split('\n')[0])}`),
+      pauses.length > 0 && el('p.note', `Paused for ${duration(sum(pauses, ([start, stop]) => stop - start))}`),
       attempt.usage && el('p.note', figures(attempt.usage).map((figure) => figure.join(' ')).join(', ')));
   }),
   el('.axis', el('span', localTime(from)),
-    el('span.legend', [['plain', 'waiting'], ['warn', 'fetching and loading'], ['busy', 'running'], ['bad', 'failed or lost']]
+    el('span.legend', [['plain', 'waiting'], ['warn', 'fetching, loading or paused'], ['busy', 'running'], ['bad', 'failed or lost']]
       .map(([kind, label]) => [el('span.dot', { class: kind }), label])),
     el('span', `+${duration(span)}`)));
 }
@@ -51,13 +62,16 @@ function timeline(attempts) {
 const whyNot = (reasons) => table(Object.entries(reasons ?? {}).sort(byText(([node]) => nodeName(node))), ([node]) => node, [
   ['Node', ([node]) => nodeLink(node), 'nowrap'], ['Why not there', ([, reason]) => named(reason)]]);
 
-/** The fact `result` has only the size of a long text. */
+/** The fact `result` has only the size of a long or binary result. */
 function result(task) {
+  const bytes = Uint8Array.from(atob(task['result-base64'] ?? ''), (char) => char.charCodeAt(0));
+  if (bytes.length === 0 && !task.result && task.outputs?.some((file) => file.name === 'stdout')) {
+    return el('p.muted', 'The result is the output file stdout.');
+  }
   try {
-    const bytes = Uint8Array.from(atob(task['result-base64'] ?? ''), (char) => char.charCodeAt(0));
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes) || task.result;
+    return textBlock(new TextDecoder('utf-8', { fatal: true }).decode(bytes) || task.result, 'result');
   } catch {
-    return task.result;
+    return el('.actions', el('span.muted', `${plural(bytes.length, 'byte')} that are not text`), downloadButton(`${task.task}.result`, () => [bytes]));
   }
 }
 
@@ -85,6 +99,8 @@ function input(task, isPipeline) {
 
 export function taskView(id) {
   const attempts = factsOf(watch(path`/v1/tasks/${id}/attempts`).data);
+  const listed = watch(path`/v1/tasks/${id}/owners`, { every: 30_000 }).data;
+  const owners = listed && factsOf(listed);
   const task = need(watch(path`/v1/tasks/${id}`, { every: 1000 }))[0].facts;
   const waits = ['submitted', 'placed', 'preparing'].includes(task.state);
   const erased = task.content === 'erased';
@@ -95,14 +111,14 @@ export function taskView(id) {
   const logFirst = route.query.show === 'log';
   return [
     header([id, badge(task.paused ? 'paused' : task.state)], [`Operation ${task.operation} of `, commas(loads.map(componentLink))],
-      whyLink('tasks', id), taskActions(task)),
+      !isLimited() && [whyLink('tasks', id), task.state === 'succeeded' && !erased && task.outputs?.length > 0 && proofButton(task)], taskActions(task, owners)),
     waits && section('Why it waits', notice('warn', capital(named(task.reason || 'it is being placed'))), whyNot(task['why-not'])),
     task.paused && notice('warn', capital(named(task.reason))),
     erased && notice('warn', 'This task was erased. Its input, result, files and logs are gone.'),
     hasEnded(task) && message && notice(task.state === 'failed' ? 'bad' : 'plain', el('pre.reason', named(message, String))),
     task.warnings?.map((warning) => notice('warn', `Warning: ${warning}`)),
     logFirst && log,
-    facts(['Submitted by', task.principal], ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
+    facts(['Submitted by', task.principal], ['Part of', owners?.length > 0 && ownerLinks(owners)], ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
       ['Failure code', task.code], ['Requires', task.requires?.join(', ')], ['Where', task.where?.join(', ')],
       ['CPUs', task.cpus], ['Memory', task.memory], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
       ['Not before', task.at && localTime(Date.parse(task.at))], ['After', task.after && commas(task.after.map(taskLink))],
@@ -112,7 +128,7 @@ export function taskView(id) {
     stepsOf(task),
     !isPipeline && attemptUsage(task.usage),
     task.status && section('Status', facts(...Object.entries(task.status).map(([key, value]) => [key, named([value].flat().join(', '))]))),
-    'result' in task && section('Result', textBlock(result(task), 'result')),
+    'result' in task && section('Result', result(task)),
     !erased && task.outputs?.length > 0 && section('Output files', fileTable(task.outputs, id)),
     attempts.length > 0 && section('Attempts', timeline(attempts)),
     !logFirst && log,

@@ -88,7 +88,8 @@ export function taskPage(page, at) {
 
 export function tasksView() {
   const page = watch(withQuery('/v1/tasks', taskQuery(50)), { slot: 'tasks' });
-  const filters = taskFilters(watch('/v1/task-counts').data, filter('since', PERIODS, 'time'), selection(factsOf(page.data)));
+  const { search, component, node, since } = route.query;
+  const filters = taskFilters(watch(withQuery('/v1/task-counts', { search, component, node, since }), { slot: 'counts' }).data, filter('since', PERIODS, 'time'), selection(factsOf(page.data)));
   const activity = charts(route.query);
   need(page);
   return [

@@ -37,6 +37,8 @@ export const taskLink = (id) => link(path`#/tasks/${id}`, id.replace(/^(step\.[0
 
 export const jobLink = (name) => link(path`#/jobs/${name}`, name);
 
+export const scheduleLink = (name) => link(path`#/schedules/${name}`, name);
+
 export const componentLink = (name) => link(path`#/components/${name}`, name);
 
 export const commas = (items) =>

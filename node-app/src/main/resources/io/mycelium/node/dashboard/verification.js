@@ -27,7 +27,7 @@ function lastResult({ data, error }) {
   const { result, time } = data;
   return el('',
     el('h3', badge(!result.intact ? 'not-intact' : result.omitted > 0 ? 'incomplete' : 'intact'), ` ${count(result.events)} events, verified `, when(time)),
-    notes([...result.summary.slice(result.intact ? 1 : 0), ...result.notes].map((line) => capital(named(line)))));
+    notes([...result.summary.slice(result.intact ? 1 : 0), ...result.notes].map((line) => capital(named(line, String)))));
 }
 
 export function verification() {

@@ -17,7 +17,7 @@ function subject(kind, name) {
   switch (kind) {
     case 'tasks': return [path`tasks/${name}`, `Task ${name}`, path`#/tasks/${name}`];
     case 'jobs': return [path`jobs/${name}`, `Job ${name}`, path`#/jobs/${name}`];
-    case 'schedules': return [path`schedules/${name}`, `Schedule ${name}`, '#/jobs'];
+    case 'schedules': return [path`schedules/${name}`, `Schedule ${name}`, path`#/schedules/${name}`];
     case 'services': return [path`services/${name}`, `Service ${name}`, path`#/services/${name}`];
     case 'residents': return [path`residents/${name}`, `Resident ${name}`, path`#/residents/${name}`];
     case 'nodes': return [path`nodes/${name}`, nodeName(name), path`#/nodes/${name}`];

@@ -160,8 +160,8 @@ public final class FakeFleet
       case TASKS -> tasks.values().stream().map(this::task).toList();
       case UPDATES -> List.of(update());
       case INSTANCES -> instances;
-      case KEYS, STATEMENTS, RELEASES -> lists.getOrDefault(kind, List::of).get();
-      case COMPONENTS, RESIDENTS, JOBS, SCHEDULES, SERVICES, SWARMS, PROBLEMS -> List.of();
+      case COMPONENTS, KEYS, STATEMENTS, RELEASES -> lists.getOrDefault(kind, List::of).get();
+      case RESIDENTS, JOBS, SCHEDULES, SERVICES, SWARMS, PROBLEMS -> List.of();
     };
   }
 

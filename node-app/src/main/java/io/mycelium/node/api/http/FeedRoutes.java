@@ -4,6 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.EventFilter;
 import io.mycelium.fleet.api.EventQuery;
 import io.mycelium.fleet.api.FeedPage;
 import io.mycelium.fleet.api.ListPage;
@@ -30,18 +31,27 @@ final class FeedRoutes {
 
   ApiResponse events(ApiRequest request) {
     String prefix = request.query("id", "");
-    String node = request.query("node", "");
+    EventFilter filter = filterOf(request);
     EventQuery first =
         new EventQuery(
             request.number("after", 0), prefix, Math.toIntExact(request.number("limit", PAGE)));
     if (!request.streaming()) {
-      return ApiResponse.ok(NodeEventFilter.apply(node, story.events(first, Duration.ZERO)));
+      return ApiResponse.ok(filter.apply(story.events(first, Duration.ZERO)));
     }
     Pages pages =
         after ->
-            NodeEventFilter.apply(
-                node, story.events(new EventQuery(after, prefix, first.limit()), HEARTBEAT));
+            filter.apply(story.events(new EventQuery(after, prefix, first.limit()), HEARTBEAT));
     return new ApiResponse.Stream(sink -> follow(sink, "event", pages.after(first.after()), pages));
+  }
+
+  static EventFilter filterOf(ApiRequest request) {
+    return new EventFilter(
+        request.query("search", ""),
+        request.query("type", ""),
+        request.query("principal", ""),
+        request.query("node", ""),
+        request.time("since").orElse(null),
+        request.time("until").orElse(null));
   }
 
   ApiResponse log(ApiRequest request) {

@@ -36,7 +36,8 @@ final class ProofRoutes {
             Stream.of(request.query("sizes", "").split(","))
                 .filter(size -> !size.isEmpty())
                 .map(size -> RemoteRoutes.number("a size", size))
-                .toList());
+                .toList(),
+            FeedRoutes.filterOf(request));
     return new ApiResponse.Download(order.format().contentType(), proof.export(order));
   }
 

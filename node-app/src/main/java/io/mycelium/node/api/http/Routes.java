@@ -17,6 +17,7 @@ import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.ViewsApi;
 import io.mycelium.node.api.DrainOrder;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.FleetCommands;
@@ -119,6 +120,9 @@ public final class Routes {
         Route.responding(TasksApi.GET_TASK_INPUT, request -> input(queries, request.task())),
         Route.of(TasksApi.SEARCH_LOGS, feed::searchLogs),
         Route.responding(TasksApi.SUBMIT_TASK, request -> submit(fleet, submits, request)),
+        Route.of(
+            ViewsApi.MAKE_INPUT,
+            (request, body) -> InputRoute.make(queries, request.component(), body)),
         Route.of(TasksApi.SUBMIT_TASKS, submits::many),
         Route.of(SecurityApi.GET_PRINCIPAL, request -> request.who()),
         Route.of(ReleasesApi.LIST_WITNESSES, _ -> queries.witnesses()),

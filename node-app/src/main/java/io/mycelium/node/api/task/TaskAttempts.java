@@ -13,10 +13,12 @@ import io.mycelium.audit.views.TaskLine;
 import io.mycelium.audit.views.UsageView;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.ViewsApi.AttemptFacts;
+import io.mycelium.fleet.routes.ViewsApi.AttemptPause;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.runtime.AttemptUsage;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -56,8 +58,8 @@ public final class TaskAttempts {
       return new Attempt(number, node, hasRun, end.ended(), copy, with(end));
     }
 
-    private Attempt measured(AttemptFacts used) {
-      return new Attempt(number, node, hasRun, ended, copy, with(used));
+    private Attempt showing(AttemptFacts more) {
+      return new Attempt(number, node, hasRun, ended, copy, with(more));
     }
 
     private Attempt logged(TaskFile log) {
@@ -78,6 +80,10 @@ public final class TaskAttempts {
   public record Run(Instant started, @Nullable Instant ended, @Nullable AttemptUsage usage) {}
 
   private final NavigableMap<Long, Attempt> attempts = new TreeMap<>();
+
+  /** Those of the latest attempt. */
+  private final List<AttemptPause> pauses = new ArrayList<>();
+
   private @Nullable NodeId placedOn;
   private Instant waitsSince = Instant.EPOCH;
   private @Nullable Run run;
@@ -123,6 +129,16 @@ public final class TaskAttempts {
         run = new Run(time, null, null);
         attempts.computeIfPresent(latest, (_, open) -> open.started(time));
       }
+      case TaskEvent.Paused pause -> {
+        if (!isPaused()) {
+          addPause(new AttemptPause(pause.at(), null));
+        }
+      }
+      case TaskEvent.Adopted adopted -> {
+        if (isPaused()) {
+          addPause(new AttemptPause(pauses.removeLast().from(), adopted.at()));
+        }
+      }
       case TaskEvent.AttemptLost lost -> endAttempt(time, "lost", lost.reason());
       case TaskEvent.AttemptFailed failed -> endAttempt(time, "failed", failed.reason());
       case TaskEvent.LogKept(long number, TaskFile log) -> {
@@ -138,13 +154,27 @@ public final class TaskAttempts {
     if (event instanceof TaskEvent.Measured end && end.usage() != null && run != null) {
       run = new Run(run.started(), run.ended(), end.usage());
       AttemptFacts used = new AttemptFacts.Used(UsageView.of(end.usage()));
-      attempts.computeIfPresent(latest, (_, attempt) -> attempt.measured(used));
+      attempts.computeIfPresent(latest, (_, attempt) -> attempt.showing(used));
     }
+  }
+
+  private boolean isPaused() {
+    return !pauses.isEmpty() && pauses.getLast().to() == null;
+  }
+
+  private void addPause(AttemptPause pause) {
+    pauses.add(pause);
+    if (pauses.size() > MAX_SHOWN) {
+      pauses.removeFirst();
+    }
+    attempts.computeIfPresent(
+        latest, (_, attempt) -> attempt.showing(new AttemptFacts.Paused(List.copyOf(pauses))));
   }
 
   private void place(TaskEvent.Placed placed, Instant time) {
     endAttempt(time, "moved", "");
     latest = placed.attempt();
+    pauses.clear();
     placedOn = placed.node();
     AttemptFacts facts = new AttemptFacts.Placed(latest, placed.node().value(), waitsSince, time);
     Resource shown = Resource.of(Long.toString(latest), facts);

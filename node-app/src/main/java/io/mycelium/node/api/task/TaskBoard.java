@@ -58,10 +58,12 @@ public final class TaskBoard extends MemoryView<TaskIndex> {
     return current(index -> index.all().stream().filter(test).toList());
   }
 
-  public Map<String, Long> countsByState() {
+  /** The number of tasks in each state that pass the other filters of a query. */
+  public Map<String, Long> countsByState(ListQuery query) {
     return current(
         index ->
             index.all().stream()
+                .filter(line -> TaskIndex.passes(line, "", query))
                 .collect(Collectors.groupingBy(TaskLine::state, Collectors.counting())));
   }
 

@@ -172,7 +172,7 @@ public final class TaskIndex implements Fold {
     return Long.parseLong(query.cursor());
   }
 
-  private static boolean passes(TaskLine line, String state, ListQuery query) {
+  static boolean passes(TaskLine line, String state, ListQuery query) {
     return (state.isEmpty() || state.equals(line.state()))
         && (query.node().isEmpty() || query.node().equals(line.node()))
         && (query.component().isEmpty()

@@ -10,6 +10,7 @@ import io.mycelium.node.api.http.ListParameters;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.task.TaskAttempts;
 import io.mycelium.node.api.task.TaskBoard;
+import io.mycelium.node.api.task.TaskOwners;
 import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.function.Supplier;
@@ -30,7 +31,12 @@ public record JournalViews(
   /** The routes. */
   public List<Route> routes() {
     return List.of(
-        Route.of(ViewsApi.COUNT_TASKS, _ -> Json.MAPPER.valueToTree(tasks.countsByState())),
+        Route.of(
+            ViewsApi.COUNT_TASKS,
+            request -> Json.MAPPER.valueToTree(tasks.countsByState(ListParameters.of(request)))),
+        Route.of(
+            ViewsApi.LIST_OWNERS,
+            request -> ListPage.of(TaskOwners.read(journal, request.task(), request.who()))),
         Route.of(
             ViewsApi.LIST_ATTEMPTS,
             request -> ListPage.of(TaskAttempts.read(journal, request.task()).shown())),

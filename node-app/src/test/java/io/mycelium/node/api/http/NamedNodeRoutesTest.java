@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.fleet.api.FeedPage;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Principal;
-import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.node.api.FakeFleet;
 import java.time.Instant;
@@ -87,15 +85,5 @@ final class NamedNodeRoutesTest {
     call("POST", "/v1/task-batches", "{\"tasks\":[{\"id\":\"t\",\"node\":\"node-1\"}]}");
 
     assertThat(fleet.submitted().getFirst().options()).containsEntry("node", ID);
-  }
-
-  @Test
-  void eventFilter_keepsWhatConcernsTheNode_andTheIndex() {
-    Resource own = new Resource("1", Map.of("entity", "Component|" + ID + "/a"));
-    Resource placed = new Resource("2", Map.of("entity", "Task|t", "event", Map.of("node", ID)));
-    Resource other = new Resource("3", Map.of("entity", "Node|" + "cd".repeat(32)));
-
-    assertThat(NodeEventFilter.apply(ID, new FeedPage(List.of(own, placed, other), 3, false)))
-        .isEqualTo(new FeedPage(List.of(own, placed), 3, false));
   }
 }

@@ -7,6 +7,8 @@ import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.CacheControl;
@@ -61,6 +63,8 @@ final class OpenApiAnswersTest {
           "/v1/tasks", TASK.formatted("t2"),
           "/v1/components/{component}/policy", "{\"policy\":\"patch\"}",
           "/v1/components/{component}/pin", "{\"version\":\"1.0.0\"}",
+          "/v1/components/{component}/input",
+              "{\"operation\":\"main\",\"arguments\":[\"name=Ada\"]}",
           "/v1/components/{component}/unpin", "{}",
           "/v1/components/{component}/preheat", "{\"version\":\"1.0.0\"}",
           "/v1/components/{component}/rollout", "{\"to\":\"1.0.0\"}");
@@ -166,6 +170,7 @@ final class OpenApiAnswersTest {
 
   @Test
   void answers_toGoodAndBadRequests_areThoseOfTheFile() throws Exception {
+    fleet.has(ResourceKind.COMPONENTS, () -> List.of(new Resource("acme.hello", Map.of())));
     HttpApi good = serve(fleet.api());
     for (Operation each : operations()) {
       fleet.submit(

@@ -9,6 +9,7 @@ import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.node.api.task.TaskAttempts.Attempt;
 import java.time.Duration;
@@ -54,6 +55,21 @@ final class TaskAttemptsTest {
     assertThat(task.lastRun()).isOne();
     assertThat(task.shown().getFirst().text("outcome")).isEqualTo("lost");
     assertThat(task.shown().getLast().text("waiting")).isEqualTo(time(5).toString());
+  }
+
+  @Test
+  void pauses_areShownWithTheirOwnAttempt() {
+    Duration ran = Duration.ofSeconds(1);
+    add(placed(1, ONE), running(1), new TaskEvent.Paused(1, "away", ran, time(10), time(99), true));
+    add(new TaskEvent.Adopted(1, List.of(), ran, time(20)));
+    add(new TaskEvent.Paused(1, "away", ran, time(30), time(99), true));
+    add(new TaskEvent.AttemptLost(1, "gone", false), placed(2, TWO), running(2));
+
+    assertThat(Json.MAPPER.valueToTree(task.shown().getFirst().facts()).path("pauses"))
+        .extracting(pause -> pause.path("from").asText(), pause -> pause.path("to").asText())
+        .containsExactly(
+            tuple(time(10).toString(), time(20).toString()), tuple(time(30).toString(), ""));
+    assertThat(task.shown().getLast().facts()).doesNotContainKey("pauses");
   }
 
   @Test
