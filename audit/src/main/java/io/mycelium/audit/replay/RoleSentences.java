@@ -80,6 +80,14 @@ final class RoleSentences {
       case NodeEvent.Stopping e ->
           Optional.of(
               "Node %s (incarnation %d) was stopped on purpose.".formatted(node, e.incarnation()));
+      case NodeEvent.Drained _ ->
+          Optional.of(
+              "Node %s was drained by %s."
+                  .formatted(node, Sentences.who(recorded.envelope().cause())));
+      case NodeEvent.Resumed _ ->
+          Optional.of(
+              "Node %s was resumed by %s."
+                  .formatted(node, Sentences.who(recorded.envelope().cause())));
       default -> Optional.empty();
     };
   }

@@ -39,6 +39,15 @@ public final class ViewsApi {
               "The job, run, schedule, service, resident or task that has submitted a task, the nearest first")
           .fails(INVALID);
 
+  public static final Operation<Void, Life> GET_LIFE =
+      API.get(
+              "/v1/components/{component}/life/{node}",
+              "getLife",
+              json(Life.class),
+              "When a component was on a node's disk, in its memory and in use, by the last 2,000 events")
+          .with(Detail.path("node", String.class, "Its name or id"))
+          .fails(INVALID);
+
   public static final Operation<Arguments, Input> MAKE_INPUT =
       API.post(
               "/v1/components/{component}/input",
@@ -112,6 +121,25 @@ public final class ViewsApi {
           .with(time("time"))
           .with(ResourcesApi.filters())
           .fails(INVALID);
+
+  /** The life of a component on a node. */
+  public record Life(
+      @Field("Whether earlier events are left out, and with them stages and leases that began then")
+          boolean cut,
+      @Field(required = true) List<LifeStage> stages,
+      @Field(required = true) List<LeaseCount> leases)
+      implements ApiRecord {}
+
+  /** A time that a version has spent in one stage; {@code retained} lies within {@code cached}. */
+  public record LifeStage(
+      @Field(oneOf = "downloading cached retained loading loaded unloading") String stage,
+      String version,
+      Instant from,
+      @Field("Left out while it lasts") @Nullable Instant to)
+      implements ApiRecord {}
+
+  /** The number of leases from a time on. Items in quick succession share one. */
+  public record LeaseCount(Instant from, int leases) implements ApiRecord {}
 
   /** The work that a task belongs to. */
   public record OwnerFacts(

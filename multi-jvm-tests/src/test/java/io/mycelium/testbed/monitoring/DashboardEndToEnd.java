@@ -228,6 +228,9 @@ final class DashboardEndToEnd {
     browser.await(".verification", "intact", "verified");
     browser.click("//tbody//a[.='Why?']");
     browser.await(".steps", "submitted task web", "declared node-1 (incarnation 1) lost");
+    show("nodes/node-2", "h1", "node-2");
+    browser.click("//header//a[.='Why?']");
+    browser.await(".steps", "node-2 was drained by 'operator'", "node-2 was resumed by 'operator'");
     show("components/greeter", "h1", "greeter");
     browser.click("//tr[td[1]='node-2']//a[.='Why?']");
     browser.await(".steps", "granted the lease of task web");

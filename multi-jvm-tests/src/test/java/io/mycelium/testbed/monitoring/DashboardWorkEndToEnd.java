@@ -236,6 +236,29 @@ final class DashboardWorkEndToEnd {
 
   @Test
   @Order(9)
+  void component_showsItsLife_toTheEndOfItsRetention() throws IOException {
+    show("components/tool", ".lives", "node-1");
+    for (int count = 1; count <= 3; count++) {
+      run("task submit --component tool --operation talk --id user-" + count);
+      browser.await(".lives", "Leases, up to " + count);
+    }
+    run("config set instance.idle-grace 2s");
+    List.of("user-1", "user-2", "user-3").forEach(task -> run("task cancel " + task));
+
+    browser.await(".lives", "The retention of the files of 0.1.0 ends in");
+    assertThat(
+            browser
+                .script(
+                    "return [...document.querySelectorAll('.life span')].map(each => each.title).join()")
+                .asText())
+        .contains("0.1.0 cached", "0.1.0 loaded", "0.1.0 unloading", "3 leases");
+    Waiting.awaitTrue(
+        "the table's unload", Waiting.LIMIT, () -> !browser.text("tbody").contains("active"));
+    look("component");
+  }
+
+  @Test
+  @Order(10)
   void limitedLogin_isToldSo_andALaterLoginReturnsToItsView() throws IOException {
     String token = run("token create lena --role operator --components tool").strip();
     browser.open(link(run("dashboard --no-open")).orElseThrow());

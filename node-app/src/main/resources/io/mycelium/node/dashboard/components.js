@@ -2,6 +2,7 @@
 import { action, isLimited, mayAct } from './actions.js';
 import { path, withQuery } from './api.js';
 import { bytes, capital, count, groups, named, plural, shortId, sum } from './format.js';
+import { lifeOf } from './life.js';
 import { instanceTable, isCached, isLoaded, liveSlots } from './nodes.js';
 import { route } from './route.js';
 import { factsOf, need, watch } from './store.js';
@@ -67,7 +68,7 @@ export function componentView(name) {
     watch(path`/v1/components/${name}`, { every: 5000 }),
     watch(withQuery('/v1/instances', { component: name })),
     watch(withQuery('/v1/releases', { component: name, order: 'newest' }), { every: 5000 }));
-  const instances = factsOf(listed);
+  const instances = factsOf(listed).filter((is) => is.slots.length > 0 || is.bundles.length > 0);
   const rollout = rolloutOf(component);
   return [
     header(name, [`Latest release ${component.latest}`, component.needs?.length > 0 && `, needs ${component.needs.join(', ')}`],
@@ -75,7 +76,8 @@ export function componentView(name) {
       mayAct() && el('a.button.primary', { href: withQuery('#/submit', { component: name }) }, 'Submit a task')),
     component.unresolved?.map((reason) => el('.notice.warn', reason)),
     rollout && section('Rollout', rolloutCard(name, rollout, instances)),
-    section('Nodes', instanceTable(instances.filter((is) => is.slots.length > 0 || is.bundles.length > 0), 'Node')),
+    lifeOf(name, instances, factsOf(published)),
+    section('Nodes', instanceTable(instances, 'Node')),
     section('Releases', table(factsOf(published), (is) => is.release, [
       ['Version', (is) => is.release.split('@')[1]],
       ['State', (is) => [badge(is.state), is.reason && ` ${is.reason}`]],

@@ -78,14 +78,17 @@ export const nodeName = (id) => nodeNames.get(id) ?? shortId(id);
 /** The id of the node with this name, if there is one. */
 export const nodeNamed = (name) => [...nodeNames].find(([, each]) => each === name)?.[0];
 
-/** A duration of ISO 8601, such as PT2M8S. */
-const readable = (whole, ...parts) => ['h', 'min', 's'].flatMap((unit, index) => (parts[index] ? `${parts[index]} ${unit}` : [])).join(' ') || whole;
+/** The milliseconds of a duration such as PT2M8S; NaN for another text. */
+export function isoMs(text) {
+  const [whole, hours = 0, minutes = 0, seconds = 0] = /^PT(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?$/.exec(text) ?? [];
+  return whole ? 1000 * (3600 * hours + 60 * minutes + Number(seconds)) : NaN;
+}
 
 /** A message of the fleet, with the names of nodes for their ids and other ids shortened. */
 export const named = (text, other = shortId) =>
   text.replace(/(\b[Nn]ode (?:peer:)?)?\b([0-9a-f]{64})\b/g, (_, prefix, id) =>
     nodeNames.get(id) ?? (prefix ?? '') + other(id))
-    .replace(/(?<=\bbackoff (?:of )?)PT(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?/g, readable);
+    .replace(/(?<=\bbackoff (?:of )?)PT[\dHM.]*[HMS]/g, (iso) => duration(isoMs(iso)));
 
 /** The first line of a reason, without the code or the class of an exception that has a message. */
 export const headline = (reason) => named(reason.split('\n', 1)[0]).replace(/^((\w+\.)+[\w$]+(Exception|Error):|\[[a-z0-9-]+]) /, '');

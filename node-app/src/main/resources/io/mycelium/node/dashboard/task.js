@@ -98,10 +98,11 @@ function input(task, isPipeline) {
 }
 
 export function taskView(id) {
-  const attempts = factsOf(watch(path`/v1/tasks/${id}/attempts`).data);
   const listed = watch(path`/v1/tasks/${id}/owners`, { every: 30_000 }).data;
   const owners = listed && factsOf(listed);
   const task = need(watch(path`/v1/tasks/${id}`, { every: 1000 }))[0].facts;
+  // The fragment is not sent; it makes the store ask again as soon as the task changes.
+  const attempts = factsOf(watch(path`/v1/tasks/${id}/attempts#${task.state}-${task.attempt}`, { slot: `attempts of ${id}` }).data);
   const waits = ['submitted', 'placed', 'preparing'].includes(task.state);
   const erased = task.content === 'erased';
   const message = task.message ?? task.reason;

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.view;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.routes.ViewsApi;
@@ -12,6 +13,7 @@ import io.mycelium.node.api.task.TaskAttempts;
 import io.mycelium.node.api.task.TaskBoard;
 import io.mycelium.node.api.task.TaskOwners;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.runtime.lifecycle.InstanceId;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -40,6 +42,12 @@ public record JournalViews(
         Route.of(
             ViewsApi.LIST_ATTEMPTS,
             request -> ListPage.of(TaskAttempts.read(journal, request.task()).shown())),
+        Route.of(
+            ViewsApi.GET_LIFE,
+            request ->
+                InstanceLife.read(
+                    journal,
+                    new InstanceId(new NodeId(request.path("node")), request.component()))),
         Route.responding(
             ViewsApi.GET_TIMELINE,
             request ->
