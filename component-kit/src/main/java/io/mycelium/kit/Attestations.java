@@ -64,7 +64,7 @@ record Attestations(Part made, Map<String, Part> parts) {
     List<@Nullable Object> components = new ArrayList<>();
     for (Part part : libraries()) {
       Map<String, @Nullable Object> fields = part.described();
-      fields.put("hashes", List.of(Map.of("alg", "SHA-256", "content", part.digest())));
+      fields.put("hashes", List.of(fields("alg", "SHA-256", "content", part.digest())));
       components.add(fields);
     }
     Map<String, @Nullable Object> sbom = new LinkedHashMap<>();

@@ -147,6 +147,10 @@ class BundleMojoTest {
     assertThat(String.valueOf(sbom.get("components")))
         .contains("pkg:maven/acme/library-0@1", digest)
         .doesNotContain("hello");
+    assertThat(files.get("sbom.cdx.json"))
+        .as("a fixed order of keys, so that a repeated build gives the same bundle")
+        .content()
+        .containsSubsequence("\"alg\"", "\"content\"");
     Map<String, @Nullable Object> statement =
         Json.object(Files.readAllBytes(files.get("provenance.intoto.json")));
     assertThat(statement)
