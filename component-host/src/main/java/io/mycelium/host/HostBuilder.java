@@ -29,6 +29,7 @@ public final class HostBuilder {
 
   private final List<SourceSettings> sources = new ArrayList<>();
   private final Set<ComponentId> isolated = new HashSet<>();
+  private final Set<ComponentId> nativeAllowed = new HashSet<>();
   private final Set<ComponentId> calledDirectly = new HashSet<>();
   private final Map<ComponentId, Map<String, String>> configurations = new HashMap<>();
   private final List<Consumer<? super HostEvent>> listeners = new ArrayList<>();
@@ -186,6 +187,15 @@ public final class HostBuilder {
   }
 
   /**
+   * Lets a component with a native library run in this JVM; otherwise it gets one of its own. The
+   * library must be safe to load again, also beside an earlier copy, or it can crash the JVM.
+   */
+  public HostBuilder allowNativeCode(String component) {
+    nativeAllowed.add(new ComponentId(component));
+    return this;
+  }
+
+  /**
    * Runs the calls of a component on their caller's thread, which is many times faster. A call that
    * ignores interrupts then blocks its caller beyond {@link #callTimeout}. It has no effect on a
    * release that runs in a process, or whose classes use {@link ThreadLocal}.
@@ -230,6 +240,7 @@ public final class HostBuilder {
                 grace, refresh, acquire, start, call, drain, unload, collections),
             new HostSettings.Limits(memoryBytes, diskBytes, keptVersions),
             Set.copyOf(isolated),
+            Set.copyOf(nativeAllowed),
             Set.copyOf(calledDirectly),
             Map.copyOf(configurations),
             takesHeapDumps);

@@ -19,6 +19,7 @@ record HostSettings(
     Times times,
     Limits limits,
     Set<ComponentId> isolated,
+    Set<ComponentId> nativeAllowed,
     Set<ComponentId> calledDirectly,
     Map<ComponentId, Map<String, String>> configurations,
     boolean takesHeapDumps) {

@@ -209,7 +209,7 @@ final class HostedSlot {
     long begun = System.nanoTime();
     VerifiedManifest verified = parts.log().releases().manifest(wanted).orElseThrow();
     Manifest manifest = verified.manifest();
-    Isolation isolation = isolation(manifest);
+    Isolation asked = isolation(manifest);
     parts
         .disk()
         .fetch(wanted, new Fetching())
@@ -218,6 +218,13 @@ final class HostedSlot {
               instance.decide(draft -> LoadDecisions.cached(draft, generation(), evidence));
               tell(evidence.contentBytes(), evidence.contentBytes());
             });
+    stage = LoadStage.LOAD;
+    List<Path> files = parts.disk().extract(wanted, verified, folder.resolve("code"));
+    Optional<String> library =
+        asked == Isolation.LAYER && !parts.settings().nativeAllowed().contains(wanted.component())
+            ? NativeLibraries.in(files)
+            : Optional.empty();
+    Isolation isolation = library.isPresent() ? Isolation.PROCESS : asked;
     stage = LoadStage.MEMORY;
     // A slot that is stopping may still hold a port, or a lock in the data directory.
     var _ = Threads.await(earlier, this);
@@ -225,9 +232,7 @@ final class HostedSlot {
     instance.admit(this, Math.max(manifest.slotMemoryBytes(), tier.leastBytes()));
     stage = LoadStage.LOAD;
     List<Path> code =
-        parts.disk().extract(wanted, verified, folder.resolve("code")).stream()
-            .filter(file -> file.toString().endsWith(isolation.codeSuffix()))
-            .toList();
+        files.stream().filter(file -> file.toString().endsWith(isolation.codeSuffix())).toList();
     boolean takesDirectCalls = isolation == Isolation.LAYER && takesDirectCalls(code);
     instance.requireAllowed(this);
     Started loaded =
@@ -243,13 +248,20 @@ final class HostedSlot {
     instance.loaded(
         this,
         isolation,
-        isolation == manifest.isolation()
-            ? "its manifest asks for it"
-            : isolation == wanted.isolation()
-                ? "it has leaked or stalled twice"
-                : "the application asks for it",
+        library
+            .map("it has the native library %s"::formatted)
+            .orElseGet(() -> why(isolation, manifest)),
         Duration.ofNanos(System.nanoTime() - begun));
     return loaded;
+  }
+
+  private String why(Isolation isolation, Manifest manifest) {
+    if (isolation == manifest.isolation()) {
+      return "its manifest asks for it";
+    }
+    return isolation == wanted.isolation()
+        ? "it has leaked or stalled twice"
+        : "the application asks for it";
   }
 
   private boolean takesDirectCalls(List<Path> jars) {

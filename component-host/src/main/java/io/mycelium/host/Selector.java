@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Selects the versions for a request by the rules of a node. Pure.
@@ -126,7 +127,11 @@ record Selector(
                   request.range()));
     }
     List<Version> others =
-        log.newestFirst(request.component()).limit(MAX_NAMED).map(Release::version).toList();
+        log.newestFirst(request.component())
+            .filter(Release::isUsable)
+            .limit(MAX_NAMED)
+            .map(Release::version)
+            .toList();
     return new HostException(
         Reason.NOT_FOUND,
         "the release log has no %s; publish it, or ask for %s"
@@ -134,6 +139,9 @@ record Selector(
                 request,
                 others.isEmpty()
                     ? "a component such as " + log.components().stream().limit(MAX_NAMED).toList()
-                    : "a version such as " + others));
+                    : "one of the versions "
+                        + others.stream()
+                            .map(Version::toString)
+                            .collect(Collectors.joining(", "))));
   }
 }

@@ -63,6 +63,20 @@ final class MisconductTest extends HostFixture {
   }
 
   @Test
+  void release_withANativeLibrary_getsItsOwnProcess_unlessTheApplicationAllowsIt()
+      throws IOException {
+    publisher.publish("greeter", "1.0.0", "native");
+    String own = Long.toString(ProcessHandle.current().pid());
+
+    ComponentHost host = start(builder());
+    assertThat(greeter(host).service().greet("pid").text()).isNotEqualTo(own);
+    host.close();
+
+    Greeter allowed = greeter(start(builder().allowNativeCode("greeter"))).service();
+    assertThat(allowed.greet("pid").text()).isEqualTo(own);
+  }
+
+  @Test
   void process_thatDies_failsItsCall_andIsStartedAgain() throws IOException {
     publisher.publish("greeter", "1.0.0");
     ComponentHost host = start(builder().isolate("greeter"));

@@ -40,8 +40,8 @@ import java.util.jar.JarOutputStream;
 
 /**
  * Publishes real bundles of {@link Sample} into a folder. Beside the traits that the component
- * reads, it knows {@code automatic}, {@code classpath}, {@code brief}, {@code large}, {@code heavy}
- * and {@code foreign}.
+ * reads, it knows {@code automatic}, {@code classpath}, {@code brief}, {@code large}, {@code
+ * heavy}, {@code native} and {@code foreign}.
  */
 final class Publisher {
   static final SigningKey KEY = SigningKey.generate(new SecureRandom());
@@ -146,6 +146,9 @@ final class Publisher {
       }
       if (traits.contains("remembers")) {
         add(out, Memory.class, "");
+      }
+      if (traits.contains("native")) {
+        out.putNextEntry(new JarEntry("linux-amd64/libsample.so"));
       }
       out.putNextEntry(new JarEntry("traits.txt"));
       out.write(traits.getBytes(StandardCharsets.UTF_8));
