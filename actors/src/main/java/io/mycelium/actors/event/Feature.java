@@ -17,6 +17,7 @@ public enum Feature {
   ALLOWED_KILLS("0.5.0", "a task that allows killed processes"),
   OWN_SANDBOXES("0.5.0", "a batch size of 1"),
   TASK_MEMORY("0.5.0", "a task with its own memory"),
+  UNSIGNED_COMMANDS("0.5.0", "a program that runs unsigned commands"),
   ;
 
   private final String since;

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
@@ -182,7 +183,13 @@ public final class VersionGate {
   private static Optional<Feature> featureOf(Manifest manifest) {
     Stream<Feature> volumes =
         manifest.volumes().isEmpty() ? Stream.empty() : Stream.of(Feature.IMAGE_VOLUMES);
-    return Stream.concat(volumes, featureOf(manifest.api()).stream()).max(OLDEST_FIRST);
+    Stream<Feature> commands =
+        manifest.declaration().extras().permissions().contains(Extras.RUN_COMMANDS)
+            ? Stream.of(Feature.UNSIGNED_COMMANDS)
+            : Stream.empty();
+    return Stream.of(volumes, commands, featureOf(manifest.api()).stream())
+        .flatMap(features -> features)
+        .max(OLDEST_FIRST);
   }
 
   /** The oldest API in the range. An unknown API passes, as no upgrade would help. */

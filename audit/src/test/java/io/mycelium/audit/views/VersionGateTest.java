@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Component;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.KeyGroup;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,6 +158,28 @@ final class VersionGateTest {
     assertThat(gate.refusal(publication(temp, "^0.1.3"))).isEmpty();
     assertThat(gate.refusal(publication(temp, "^7.0.0"))).isEmpty();
     assertThat(gate.refusal(new byte[] {1, 2, 3})).isEmpty();
+  }
+
+  @Test
+  void refusal_ofAShell_namesTheOlderNode(@TempDir Path temp) throws IOException {
+    has("b", "up", Map.of("version", "0.4.0"));
+
+    assertThat(gate.refusal(publication(temp, program(temp, "main")))).isEmpty();
+    assertThat(gate.refusal(publication(temp, program(temp, Program.EXEC))).orElseThrow().message())
+        .contains("needs version 0.5.0", "node-2");
+  }
+
+  private static PreparedBundle program(Path temp, String operation) throws IOException {
+    Program program =
+        new Program(
+            Map.of(operation, new Program.Operation(List.of("true"))),
+            Map.of(),
+            false,
+            Set.of(),
+            Map.of());
+    return new PreparedBundle(
+        Declaration.ofProgram(new ComponentId("a"), VersionGate.FIRST, "any", 0, Map.of(), program),
+        Map.of("a.sh", Files.writeString(temp.resolve("a.sh"), "true")));
   }
 
   @Test

@@ -65,6 +65,8 @@ public record ProgramFolder(
   /** The first version of a component whose file names none. */
   public static final Version FIRST_VERSION = Version.parse("0.1.0");
 
+  private static final String COMMANDS_FIELD = "unsigned-commands";
+
   private static final List<String> FIELDS =
       List.of(
           "component",
@@ -83,6 +85,7 @@ public record ProgramFolder(
           SandboxFields.SCRATCH_VOLUMES_FIELD,
           "folders",
           "devices",
+          COMMANDS_FIELD,
           ShellErrors.FIELD,
           VariableUse.FIELD,
           "operations");
@@ -226,6 +229,13 @@ public record ProgramFolder(
       throw root.required("network")
           .refusal(
               "an operation with a health check or $PORT needs the network; remove this line, and the other operations stay without it");
+    }
+    if (operations.containsKey(Program.EXEC)
+        != read(root.fields(), COMMANDS_FIELD, ProgramFolder::flag, false)) {
+      throw root.required("operations")
+          .refusal(
+              "the operation %s and '%s: true' go together; 'mycelium init DIR --shell' writes both"
+                  .formatted(Program.EXEC, COMMANDS_FIELD));
     }
     return new Program(
         operations,

@@ -284,7 +284,12 @@ final class AttemptProcess {
             mounts.offers().addTo(line.declared()),
             folders,
             new Sandbox.Options(
-                slot.names(), network, slot.spec().scratch(), linger(slot, attempt), mounts));
+                slot.names(),
+                network,
+                slot.spec().scratch(),
+                slot.program().runsCommands(),
+                linger(slot, attempt),
+                mounts));
   }
 
   static Linger linger(ProgramSlot.Parts slot, AttemptSpec attempt) {

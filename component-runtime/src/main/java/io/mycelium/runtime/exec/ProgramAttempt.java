@@ -188,7 +188,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       throw e;
     } finally {
       FileTree.delete(folders.secrets());
-      if (slot.root().isPresent()) {
+      if (slot.root().isPresent() || slot.program().runsCommands()) {
         FileTree.delete(folders.overlay());
       }
     }

@@ -46,7 +46,7 @@ record ProgramFolders(
     return temporary.resolveSibling("shm");
   }
 
-  /** Takes the attempt's changes to its image; exists only if it has one. */
+  /** Takes the attempt's changes to its root; exists only if that is writable. */
   Path overlay() {
     return temporary.resolveSibling("overlay");
   }

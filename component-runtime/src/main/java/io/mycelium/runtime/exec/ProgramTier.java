@@ -79,7 +79,7 @@ public final class ProgramTier implements Tier {
     long memoryBytes = memoryBytes(request);
     String remedy = settings.sandbox().remedy();
     Program program = Objects.requireNonNull(request.program());
-    if (!request.dependencies().isEmpty() || !program.sandbox().equals(SandboxSpec.NONE)) {
+    if (!request.dependencies().isEmpty() || program.needsSandbox()) {
       requireSandbox();
     }
     if (Sandbox.refusesPrograms(remedy)) {
@@ -152,7 +152,7 @@ public final class ProgramTier implements Tier {
     if (!remedy.isEmpty()) {
       throw new LoadException(
           LoadException.Reason.SANDBOX_MISSING,
-          "images, folders and devices need the sandbox: " + remedy);
+          "unsigned commands, images, folders and devices need the sandbox: " + remedy);
     }
   }
 

@@ -92,12 +92,14 @@ public final class Sandbox {
    * The differences between the sandboxes of attempts, besides their folders.
    *
    * @param scratch whether the working directory is the attempt's own, and writable
+   * @param commands whether it runs unsigned commands, and so has a writable root and no state
    * @param linger how long other processes may outlast the command
    */
   record Options(
       SandboxNames names,
       boolean network,
       boolean scratch,
+      boolean commands,
       AttemptProcess.Linger linger,
       SandboxMounts mounts) {}
 
@@ -156,7 +158,9 @@ public final class Sandbox {
       words.addAll(mount("--ro-bind", node.inputs(), inside.inputs()));
       words.addAll(mount("--ro-bind", node.secrets(), inside.secrets()));
       words.addAll(mount("--bind", node.outputs(), inside.outputs()));
-      words.addAll(mount("--bind", node.state(), inside.state()));
+      if (!options.commands()) {
+        words.addAll(mount("--bind", node.state(), inside.state()));
+      }
       // Writes to an in-memory file system would count towards no limit.
       words.addAll(
           mount("--bind", ProgramFolders.createPrivate(node.sharedMemory()), Path.of("/dev/shm")));
@@ -164,8 +168,10 @@ public final class Sandbox {
         words.addAll(
             List.of("--mqueue", SharedSandbox.QUEUES, "--remount-ro", SharedSandbox.QUEUES));
       }
-      words.addAll(
-          List.of("--remount-ro", "/dev", "--remount-ro", root == null ? "/" : "/mycelium"));
+      words.addAll(List.of("--remount-ro", "/dev"));
+      if (root != null || !options.commands()) {
+        words.addAll(List.of("--remount-ro", root == null ? "/" : "/mycelium"));
+      }
       List<String> env = new ArrayList<>();
       variables.forEach((name, value) -> env.addAll(List.of("--setenv", name, value)));
       words.addAll(root == null ? env : unlisted(env, node.secrets().resolve(ARGUMENTS), opened));

@@ -57,8 +57,8 @@ record SandboxMounts(
     }
     Path workdir = workdir(slot, attempt);
     if (root == null) {
-      return new SandboxMounts(
-          null, new Overlay.Mount(List.of(), List.of()), last, workdir, offers);
+      List<String> first = slot.program().runsCommands() ? writableRoot(folders) : List.of();
+      return new SandboxMounts(null, new Overlay.Mount(List.of(), first), last, workdir, offers);
     }
     last.addAll(new ImageVolumes(slot, root, offers, workdir).mounts(attempt));
     ImageTree.User user = root.user(spec.user());
@@ -73,6 +73,12 @@ record SandboxMounts(
         last,
         created(workdir, root, folders),
         offers);
+  }
+
+  /** An empty folder of the attempt, where it counts towards the disk limit. */
+  private static List<String> writableRoot(ProgramFolders folders) throws IOException {
+    Path root = ProgramFolders.createPrivate(folders.overlay()).resolve("root");
+    return Sandbox.mount("--bind", Files.createDirectories(root), Path.of("/"));
   }
 
   /** A health command is the author's own, and so runs in the component's files. */

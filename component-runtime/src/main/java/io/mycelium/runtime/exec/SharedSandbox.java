@@ -105,9 +105,10 @@ final class SharedSandbox {
 
   /** Whether the items of this attempt's program can share a sandbox at all. */
   static boolean suits(ProgramSlot.Parts slot, AttemptSpec attempt) {
-    // A device and an image's overlay keep what an item has written.
+    // A device, an image's overlay and a writable root keep what an item has written.
     return slot.sandbox() != null
         && slot.root().isEmpty()
+        && !slot.program().runsCommands()
         && slot.program().sandbox().devices().isEmpty()
         && attempt.port() == 0;
   }

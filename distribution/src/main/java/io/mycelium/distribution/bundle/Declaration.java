@@ -339,7 +339,14 @@ public record Declaration(
         operations,
         Isolation.PROGRAM,
         false,
-        new Extras(0, 0, List.of(), Map.of(), "", program, null));
+        new Extras(
+            0,
+            0,
+            program.runsCommands() ? List.of(Extras.RUN_COMMANDS) : List.of(),
+            Map.of(),
+            "",
+            program,
+            null));
   }
 
   /** The same program with other variables. */

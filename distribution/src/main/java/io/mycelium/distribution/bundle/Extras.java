@@ -45,9 +45,15 @@ public record Extras(
   /** Allows {@code steps()}. */
   public static final String RUN_STEPS = "run-steps";
 
+  /**
+   * Marks a program that {@linkplain Program#runsCommands runs commands}. Versions that would not
+   * check who sends them can't read a manifest with it.
+   */
+  public static final String RUN_COMMANDS = "run-commands";
+
   /** All permissions. */
   public static final List<String> PERMISSIONS =
-      List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, RUN_STEPS, SUBMIT_TASKS);
+      List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, RUN_COMMANDS, RUN_STEPS, SUBMIT_TASKS);
 
   /** The extras of a component that declares none. */
   public static final Extras NONE = new Extras(0, 0, List.of(), Map.of());

@@ -67,9 +67,7 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
 
   /** Whether it is or has an image, or asks for folders or devices of its node. */
   public boolean needsSandbox() {
-    return program()
-        .filter(is -> !dependencies().isEmpty() || !is.sandbox().equals(SandboxSpec.NONE))
-        .isPresent();
+    return program().filter(is -> !dependencies().isEmpty() || is.needsSandbox()).isPresent();
   }
 
   /** The volumes of its image that a resident keeps. */

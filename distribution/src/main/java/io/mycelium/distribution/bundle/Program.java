@@ -45,6 +45,9 @@ public record Program(
   /** Stands for the attempt's port in a command. */
   public static final Pattern PORT = Pattern.compile("\\$PORT\\b|\\$\\{PORT}");
 
+  /** The operation whose input is a command, which nobody has signed. */
+  public static final String EXEC = "mycelium.exec";
+
   private static final int MAX_PORT = 65_535;
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,199}");
 
@@ -116,6 +119,16 @@ public record Program(
   public OperationSpec specOf(String operation) {
     Operation known = operations.get(operation);
     return known == null ? OperationSpec.NONE : known.spec();
+  }
+
+  /** Whether it has the operation {@value #EXEC}, and so a writable root and no state folder. */
+  public boolean runsCommands() {
+    return operations.containsKey(EXEC);
+  }
+
+  /** Whether it asks for something that only the sandbox provides, apart from an image. */
+  public boolean needsSandbox() {
+    return runsCommands() || !sandbox.equals(SandboxSpec.NONE);
   }
 
   /** The memory of the operations that have their own. */
