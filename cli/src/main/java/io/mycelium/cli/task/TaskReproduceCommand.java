@@ -15,6 +15,7 @@ import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.Release;
@@ -136,6 +137,11 @@ public final class TaskReproduceCommand extends FleetCommand {
     Manifest manifest = release.verified().manifest();
     if (manifest.runsSteps()) {
       throw refusal(task, "it is the run of a pipeline; name the task of one of its steps");
+    }
+    if (manifest.program().filter(Program::runsCommands).isPresent()) {
+      throw refusal(
+          task,
+          "nobody has signed its command, which would run here with your rights; read it with 'mycelium describe task'");
     }
     if (manifest.program().isEmpty()) {
       throw refusal(

@@ -41,6 +41,7 @@ import io.mycelium.node.api.release.StatementOrders;
 import io.mycelium.node.api.reuse.SharedTasks;
 import io.mycelium.node.api.service.ResidentOrders;
 import io.mycelium.node.api.task.BatchedItems;
+import io.mycelium.node.api.task.CommandRights;
 import io.mycelium.node.api.task.InputFiles;
 import io.mycelium.node.api.task.NeededResidents;
 import io.mycelium.node.api.task.ReservedIds;
@@ -202,7 +203,7 @@ final class ActorFleetCommands implements FleetCommands {
 
   private Optional<Outcome> admit(TaskId task, NetworkTask body, Principal who) {
     return admission
-        .refusal(task, body, who)
+        .refusalOfOwn(task, body, who)
         .or(() -> refusalOfNewTask(task, body))
         .or(() -> addResidents(body, who));
   }
@@ -360,7 +361,8 @@ final class ActorFleetCommands implements FleetCommands {
     }
     // The description has the files of the predecessors among its inputs.
     NetworkTask body = TaskBodies.ofRerun(known.body(), version);
-    return accept(newId, body, cause(who, "rerun"), who, UnaryOperator.identity());
+    return CommandRights.refusalOfIndirect(body)
+        .orElseGet(() -> accept(newId, body, cause(who, "rerun"), who, UnaryOperator.identity()));
   }
 
   private Outcome order(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {

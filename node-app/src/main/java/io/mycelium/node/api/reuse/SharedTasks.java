@@ -155,7 +155,7 @@ public final class SharedTasks {
         wanted,
         found,
         task -> {
-          policy.refusal(task, body, asker.who()).ifPresent(Outcome::orThrow);
+          policy.refusalOfOwn(task, body, asker.who()).ifPresent(Outcome::orThrow);
           if (!found.isOwn()) {
             recipes.baselines().requireAllowed(asker.recipe());
           }

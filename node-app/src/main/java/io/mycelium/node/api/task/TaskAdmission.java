@@ -6,6 +6,7 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.UnavailableException;
@@ -15,15 +16,23 @@ import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.KnownLog;
 import io.mycelium.runtime.version.ComponentVersionRegistry;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Asks the security policy, if one is set, before a task is submitted, retried or made resident.
+ * Applies {@link CommandRights}, and asks the security policy if one is set, before a task is
+ * submitted, retried or made resident.
  */
 public record TaskAdmission(PolicyGate gate, PolicyFacts facts, EntityClient asking) {
 
+  /** For the task of a job, a schedule, a step, a resident or a service. */
   public Optional<Outcome> refusal(TaskId task, NetworkTask body, Principal who) {
-    return ask(task.value(), () -> Optional.of(body), who);
+    return ask(task.value(), () -> Optional.of(body), who, CommandRights::refusalOfIndirect);
+  }
+
+  /** For a single task whose input comes from the caller. */
+  public Optional<Outcome> refusalOfOwn(TaskId task, NetworkTask body, Principal who) {
+    return ask(task.value(), () -> Optional.of(body), who, own -> CommandRights.refusal(own, who));
   }
 
   public Optional<Outcome> refusalOfRetry(TaskId task, Principal who) {
@@ -34,28 +43,40 @@ public record TaskAdmission(PolicyGate gate, PolicyFacts facts, EntityClient ask
                     instanceof TaskReply.Description known
                 ? Optional.of(known.body())
                 : Optional.empty(),
-        who);
+        who,
+        CommandRights::refusalOfIndirect);
   }
 
   public Optional<Outcome> refusal(ResidentOrder order, Principal who) {
     return ask(
         TaskOrigin.Resident.idOf(order.name().value()).value(),
-        () -> Optional.of(TaskBodies.ofResident(order.task())),
-        who);
+        // Without a policy, a malformed order is left to the checks of residents.
+        () ->
+            gate.version() == 0 && !order.task().operation().equals(Program.EXEC)
+                ? Optional.empty()
+                : Optional.of(TaskBodies.ofResident(order.task())),
+        who,
+        CommandRights::refusalOfIndirect);
   }
 
-  private Optional<Outcome> ask(String id, Supplier<Optional<NetworkTask>> task, Principal who) {
+  private Optional<Outcome> ask(
+      String id,
+      Supplier<Optional<NetworkTask>> task,
+      Principal who,
+      Function<NetworkTask, Optional<Outcome>> rights) {
     try {
-      return gate.version() == 0
-          ? Optional.empty()
-          : task.get()
-              .map(this::withKnownReleases)
-              .flatMap(body -> gate.denial(facts.ofTask(id, body, who.name(), who.role().name())))
-              .map(why -> new Outcome.Refused(Outcome.Reason.FORBIDDEN, why));
+      return task.get().flatMap(body -> rights.apply(body).or(() -> denial(id, body, who)));
     } catch (UnavailableException e) {
       return Optional.of(
           new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage())));
     }
+  }
+
+  private Optional<Outcome> denial(String id, NetworkTask body, Principal who) {
+    return gate.version() == 0
+        ? Optional.empty()
+        : gate.denial(facts.ofTask(id, withKnownReleases(body), who.name(), who.role().name()))
+            .map(why -> new Outcome.Refused(Outcome.Reason.FORBIDDEN, why));
   }
 
   /** Catches up with the release log if needed: another node may just have published a release. */
