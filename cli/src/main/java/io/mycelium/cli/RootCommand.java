@@ -13,6 +13,7 @@ import io.mycelium.cli.config.DiffCommand;
 import io.mycelium.cli.config.ExportCommand;
 import io.mycelium.cli.dashboard.DashboardCommand;
 import io.mycelium.cli.declared.DeclaredVerbs;
+import io.mycelium.cli.exec.ExecCommand;
 import io.mycelium.cli.fleet.BackupCommand;
 import io.mycelium.cli.fleet.BackupScheduleCommand;
 import io.mycelium.cli.fleet.CacheCommand;
@@ -43,7 +44,6 @@ import io.mycelium.cli.login.ContextCommand;
 import io.mycelium.cli.login.LoginCommand;
 import io.mycelium.cli.login.LogoutCommand;
 import io.mycelium.cli.notify.NotifyCommand;
-import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.publish.InitCommand;
 import io.mycelium.cli.publish.PublishCommand;
@@ -112,6 +112,7 @@ public final class RootCommand extends BaseCommand {
           InitCommand.class,
           PublishCommand.class,
           RunCommand.class,
+          ExecCommand.class,
           TaskCommand.class,
           JobVerbsCommand.class,
           ScheduleVerbsCommand.class,
@@ -295,7 +296,7 @@ public final class RootCommand extends BaseCommand {
     if (isRefusal(e)) {
       String message = Durations.inMessage(OperatorWords.of(e));
       line.getErr().println("mycelium: " + TerminalText.block(message, 2));
-      return ExitCodes.FAILED;
+      return line.getCommandSpec().exitCodeOnExecutionException();
     }
     throw e;
   }

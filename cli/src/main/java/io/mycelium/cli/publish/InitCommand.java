@@ -85,6 +85,11 @@ public final class InitCommand extends OutputCommand {
           "Writes a program that runs a container image: a registry reference, oci:FOLDER:TAG or docker-archive:FILE.")
   private @Nullable String image;
 
+  @Option(
+      names = "--shell",
+      description = "Writes a component that runs the unsigned commands of 'mycelium exec'.")
+  private boolean shell;
+
   @Override
   public Integer call() {
     ComponentId component = component();
@@ -98,7 +103,9 @@ public final class InitCommand extends OutputCommand {
     List<String> others = new ArrayList<>();
     try {
       Files.createDirectories(folder.toAbsolutePath());
-      if (image == null) {
+      if (shell) {
+        writeIfAbsent(folder.resolve(ShellTemplate.SCRIPT), ShellTemplate.script(), others);
+      } else if (image == null) {
         writeIfAbsent(folder.resolve("main.sh"), SCRIPT, others);
       }
       writeIfAbsent(folder.resolve(IgnoreRules.FILE), IGNORED, others);
@@ -110,20 +117,23 @@ public final class InitCommand extends OutputCommand {
       throw Refusals.cannotBe("written", folder, e);
     }
     String sentence =
-        "Wrote %s%s. Next:%n  mycelium publish %s%n  mycelium run %s main"
+        "Wrote %s%s. Next:%n  mycelium publish %s%n  mycelium %s"
             .formatted(
                 description,
                 others.isEmpty()
                     ? ""
                     : (others.size() > 1 ? ", " : " and ") + String.join(" and ", others),
                 FleetOptions.word(folder.toString()),
-                component);
+                (shell ? "exec --shell %s -- uname -a" : "run %s main").formatted(component));
     Resource written = new Resource(component.value(), Map.of("folder", folder.toString()));
     return done(written, sentence);
   }
 
   private String fields() {
     try {
+      if (shell) {
+        return ShellTemplate.fields(image == null ? "" : "image: '%s'\n".formatted(quoted(image)));
+      }
       return image == null
           ? DESCRIPTION
           : """
@@ -136,10 +146,14 @@ public final class InitCommand extends OutputCommand {
               description: Runs the entry point of the image
               # command: [python3, main.py]   # instead runs a file of this folder
           """
-              .formatted(ContainerImage.seenFrom(folder, image).replace("'", "''"));
+              .formatted(quoted(image));
     } catch (IllegalArgumentException e) {
       throw new RefusedException("--image: " + e.getMessage(), e);
     }
+  }
+
+  private String quoted(String reference) {
+    return ContainerImage.seenFrom(folder, reference).replace("'", "''");
   }
 
   private static void writeIfAbsent(Path file, String text, List<String> written)

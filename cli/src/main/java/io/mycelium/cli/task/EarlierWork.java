@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds the task or job that a command's id or name repeats, so that it does not pass as new. */
-final class EarlierWork {
+public final class EarlierWork {
   private EarlierWork() {}
 
   /** The notice for a task of this id, if there is one already. */
@@ -67,7 +67,7 @@ final class EarlierWork {
   }
 
   /** Why an ended task no longer has its result and outputs, if it does not. */
-  static Optional<String> whyGone(Task task) {
+  public static Optional<String> whyGone(Task task) {
     if (isErased(task)) {
       return Optional.of("was erased");
     }

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The files that match a glob, by their paths from {@code base}, the part without wildcards. */
-record FileGlob(Path base, List<String> names) {
+public record FileGlob(Path base, List<String> names) {
   private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
 
   /** A list of names in braces, in a part without wildcards. A list of extensions is none. */
@@ -94,7 +94,7 @@ record FileGlob(Path base, List<String> names) {
    * The files of a job. A likely secret that a wildcard has matched is refused, unless a line of an
    * ignore file leaves it out or allows it. Other matches are items whatever such a file says.
    */
-  static FileGlob ofItems(String glob) {
+  public static FileGlob ofItems(String glob) {
     FileGlob found = of(glob);
     List<Path> files = found.names.stream().map(found.base::resolve).toList();
     files.forEach(FileTransfers::check);

@@ -107,7 +107,8 @@ public record LocalInputs(SortedMap<String, Path> files) {
    * The files that are not ignored, or else the empty folders, in their order. Stops just above the
    * limit of their number.
    */
-  static List<Path> find(Path path, IgnoreFiles rules, boolean emptyFolders) throws IOException {
+  public static List<Path> find(Path path, IgnoreFiles rules, boolean emptyFolders)
+      throws IOException {
     List<Path> found = new ArrayList<>();
     Files.walkFileTree(
         path,

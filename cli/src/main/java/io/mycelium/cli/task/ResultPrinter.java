@@ -32,14 +32,14 @@ public record ResultPrinter(CommandLine command, FleetOptions fleet, ApiClient c
    *
    * @return whether the task has output files apart from one that holds the result
    */
-  boolean print(Task task) {
+  public boolean print(Task task) {
     Optional<NamedFile> file = fileOf(task);
     print(task, file, task.result(), "--result");
     return task.outputs().size() > (file.isPresent() ? 1 : 0);
   }
 
   /** Prints the stored standard output of an attempt. */
-  void printStdout(Task task, LogFile stdout) {
+  public void printStdout(Task task, LogFile stdout) {
     NamedFile file = new NamedFile(stdout.name(), stdout.sizeBytes(), stdout.digest());
     String options = "--stdout --attempt " + stdout.attempt();
     if (file.sizeBytes() > TaskContext.MAX_RESULT_BYTES) {
@@ -77,7 +77,7 @@ public record ResultPrinter(CommandLine command, FleetOptions fleet, ApiClient c
   }
 
   /** The output file that holds the result of a task that has succeeded, if one does. */
-  static Optional<NamedFile> fileOf(Task task) {
+  public static Optional<NamedFile> fileOf(Task task) {
     Map<String, Long> sizes =
         task.outputs().stream().collect(Collectors.toMap(NamedFile::name, NamedFile::sizeBytes));
     return StdoutFile.among(task.result().length == 0 ? sizes : Map.of())

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Finds the standard output of an attempt without a result among its task's files. */
-record StoredStdout(long attempt, FleetOptions fleet) {
+public record StoredStdout(long attempt, FleetOptions fleet) {
   /** A node stores the file within three seconds of the program's end, unless it is large. */
   static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private static final Duration POLL = Duration.ofMillis(250);
 
   /** The file, for which it asks again until the limit. */
-  LogFile await(Task first, Supplier<Task> again, Duration limit) {
+  public LogFile await(Task first, Supplier<Task> again, Duration limit) {
     Deadline end = Deadline.after(limit);
     for (Task task = first; ; task = again.get()) {
       Optional<LogFile> found =

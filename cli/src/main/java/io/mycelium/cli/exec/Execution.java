@@ -1,0 +1,85 @@
+package io.mycelium.cli.exec;
+
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.routes.TaskStatusFacts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One command, from its submission to its outputs.
+ *
+ * @param item the file or line that it runs for; empty if it is the only command
+ */
+record Execution(String item, Invocation invocation, Inputs inputs, TaskSubmission task) {
+  /** The exit status for a failure that is not the command's own. */
+  static final int NOT_RUN = 255;
+
+  private static final Duration SHORTEST_TURN = Duration.ofMillis(200);
+  private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
+  private static final Duration SILENT_TURN = Duration.ofSeconds(20);
+
+  /** What the commands of one call share. */
+  record Session(
+      FleetCommand command,
+      Connection fleet,
+      OpenCommands open,
+      Map<Path, FileTransfers.Stored> stored,
+      boolean isLive) {}
+
+  /** Runs it, and returns its exit status. The streams of an item are printed whole, at its end. */
+  int run(Session session) {
+    Connection fleet = session.fleet();
+    Task accepted =
+        fleet.outlasting(() -> session.open().submit(task, inputs.named(session.stored())));
+    if (accepted.facts(TaskStatusFacts.Reuse.class).reused()) {
+      session.command().note("mycelium: reusing task " + accepted.id());
+    }
+    Streams streams = new Streams(session.command(), fleet, session.isLive());
+    Task ended = await(accepted.id(), session, streams);
+    session.open().ended(ended.id());
+    Optional<Integer> status;
+    try {
+      status = fleet.finish(ended, invocation);
+    } finally {
+      synchronized (session.open()) {
+        var _ = streams.printLog(ended.id());
+        streams.printResult(ended);
+      }
+    }
+    if (status.isEmpty()) {
+      session.command().note("mycelium: " + TerminalText.block(Connection.failure(ended), 2));
+    }
+    return status.orElse(NOT_RUN);
+  }
+
+  private Task await(TaskId id, Session session, Streams streams) {
+    Connection fleet = session.fleet();
+    Duration turn = item.isEmpty() ? SHORTEST_TURN : SILENT_TURN;
+    String shown = "";
+    while (true) {
+      Duration wait = turn;
+      Task now = fleet.outlasting(() -> fleet.client().await(id, wait));
+      if (now.hasEnded()) {
+        return now;
+      }
+      // Only a wait that lasts is worth a line.
+      if (!turn.equals(SHORTEST_TURN) && !now.reason().isEmpty() && !now.reason().equals(shown)) {
+        shown = now.reason();
+        session
+            .command()
+            .note(
+                "mycelium: task %s is %s: %s".formatted(id, now.state(), TerminalText.line(shown)));
+      }
+      if (item.isEmpty()) {
+        turn = streams.printLog(id) ? SHORTEST_TURN : LONGEST_TURN;
+      }
+    }
+  }
+}
