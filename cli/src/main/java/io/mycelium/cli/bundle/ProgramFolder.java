@@ -237,6 +237,10 @@ public record ProgramFolder(
               "the operation %s and '%s: true' go together; 'mycelium init DIR --shell' writes both"
                   .formatted(Program.EXEC, COMMANDS_FIELD));
     }
+    if (operations.containsKey(Program.EXEC)
+        && !Program.isShellName(root.required("component").text())) {
+      throw root.required("component").refusal("name a shell 'shell' or 'shell-NAME'");
+    }
     return new Program(
         operations,
         sandbox.env(env),

@@ -139,10 +139,8 @@ final class Connection {
     }
   }
 
-  /**
-   * Brings back the outputs of an ended task, and returns the command's exit status if it has one.
-   */
-  Optional<Integer> finish(Task task, Invocation invocation) {
+  /** Brings back the outputs of an ended task. */
+  void bringBack(Task task, Invocation invocation) {
     Optional<String> gone = EarlierWork.whyGone(task);
     if (gone.isPresent()) {
       throw new RefusedException(
@@ -158,7 +156,6 @@ final class Connection {
             outputs,
             Set.copyOf(outlasting(() -> transfers.get().expand(inputs))),
             task.hasSucceeded());
-    return task.hasSucceeded() ? Optional.of(0) : Outputs.status(outputs);
   }
 
   private static Path download(FileTransfers transfers, NamedFile file, Path target) {

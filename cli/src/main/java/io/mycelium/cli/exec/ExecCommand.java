@@ -83,13 +83,15 @@ public final class ExecCommand extends FleetCommand {
   public Integer call() {
     boolean hasItems = glob != null || list != null;
     checkUsage(hasItems);
-    boolean isLive =
-        live || (!hasItems && out() instanceof StandardOutput it && !it.isRedirected());
     String name = id == null ? CommandOptions.newId() : id;
     TaskSubmission template = options.task(name, fleet);
+    boolean reuses = template.options().containsKey(TaskOptionTable.REUSE.name());
+    // A terminal must not change the key of the work.
+    boolean isLive =
+        live || (!hasItems && !reuses && out() instanceof StandardOutput it && !it.isRedirected());
     List<Execution> all = hasItems ? forItems(template) : List.of(single(template, isLive));
     String howToReturn =
-        template.options().containsKey(TaskOptionTable.REUSE.name())
+        reuses
             ? "to return to it, repeat the command"
             : "to return to it, repeat the command with --id " + name;
 

@@ -3,12 +3,16 @@ package io.mycelium.cli.exec;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -36,8 +40,7 @@ record Execution(String item, Invocation invocation, Inputs inputs, TaskSubmissi
   /** Runs it, and returns its exit status. The streams of an item are printed whole, at its end. */
   int run(Session session) {
     Connection fleet = session.fleet();
-    Task accepted =
-        fleet.outlasting(() -> session.open().submit(task, inputs.named(session.stored())));
+    Task accepted = submit(session);
     if (accepted.facts(TaskStatusFacts.Reuse.class).reused()) {
       session.command().note("mycelium: reusing task " + accepted.id());
     }
@@ -46,17 +49,31 @@ record Execution(String item, Invocation invocation, Inputs inputs, TaskSubmissi
     session.open().ended(ended.id());
     Optional<Integer> status;
     try {
-      status = fleet.finish(ended, invocation);
+      fleet.bringBack(ended, invocation);
     } finally {
       synchronized (session.open()) {
-        var _ = streams.printLog(ended.id());
-        streams.printResult(ended);
+        status = streams.finish(ended);
       }
     }
     if (status.isEmpty()) {
       session.command().note("mycelium: " + TerminalText.block(Connection.failure(ended), 2));
     }
     return status.orElse(NOT_RUN);
+  }
+
+  private Task submit(Session session) {
+    List<NamedFile> files = inputs.named(session.stored());
+    try {
+      return session.fleet().outlasting(() -> session.open().submit(task, files));
+    } catch (RefusedException e) {
+      if (!ApiError.CONFLICT.caused(e)) {
+        throw e;
+      }
+      // The task may have been started on a terminal and be continued without one, or the reverse.
+      byte[] input = invocation.input(inputs.emptyFolders(), !session.isLive());
+      TaskSubmission other = CommandOptions.with(task, task.id().value(), input);
+      return session.fleet().outlasting(() -> session.open().submit(other, files));
+    }
   }
 
   private Task await(TaskId id, Session session, Streams streams) {

@@ -37,7 +37,7 @@ final class OpenCommands {
         throw new RefusedException("the command was stopped");
       }
       open.add(task.id());
-      Task accepted = fleet.submit(task, files);
+      Task accepted = accepted(task, files);
       hasSubmitted = true;
       open.remove(task.id());
       // Others may wait for a task that they have started.
@@ -47,6 +47,18 @@ final class OpenCommands {
       return accepted;
     } finally {
       submitting.readLock().unlock();
+    }
+  }
+
+  private Task accepted(TaskSubmission task, List<NamedFile> files) {
+    try {
+      return fleet.submit(task, files);
+    } catch (RefusedException e) {
+      // The id may be that of somebody else's task.
+      if (!Connection.mayPass(e)) {
+        open.remove(task.id());
+      }
+      throw e;
     }
   }
 

@@ -57,6 +57,10 @@ record OutputPattern(Path base, Path rest) {
   }
 
   private static boolean matches(Path glob, Path name) {
+    // As in a shell, only a dot matches the dot of a hidden file.
+    if (name.toString().startsWith(".") && !glob.toString().startsWith(".")) {
+      return false;
+    }
     try {
       return glob.equals(name)
           || FileSystems.getDefault()

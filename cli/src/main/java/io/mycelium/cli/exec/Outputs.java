@@ -26,15 +26,6 @@ record Outputs(Invocation invocation, Store store) {
     void download(NamedFile file, Path target) throws IOException;
   }
 
-  /** The exit status of a command that has failed; empty if the failure is not the command's. */
-  static Optional<Integer> status(List<NamedFile> files) {
-    return files.stream()
-        .map(NamedFile::name)
-        .filter(name -> name.matches("status/[1-9][0-9]{0,2}"))
-        .map(name -> Math.min(255, Integer.parseInt(name.substring(name.indexOf('/') + 1))))
-        .findFirst();
-  }
-
   /** Writes the files that the invocation declares, except inputs that have come back unchanged. */
   void bringBack(List<NamedFile> files, Set<NamedFile> inputs, boolean hasSucceeded) {
     List<OutputPattern> patterns = invocation.returned(hasSucceeded);
@@ -46,9 +37,10 @@ record Outputs(Invocation invocation, Store store) {
         ExitHook _ = ExitHook.of(arrival::close)) {
       Map<Path, NamedFile> targets = new TreeMap<>();
       for (NamedFile file : files) {
-        declared(file.name(), patterns, false)
-            .filter(target -> !inputs.contains(file) || !Files.exists(target))
-            .ifPresent(target -> targets.put(target, file));
+        if (!inputs.contains(file)
+            || invocation.places().path(file.name()).filter(Files::exists).isEmpty()) {
+          declared(file.name(), patterns, false).ifPresent(target -> targets.put(target, file));
+        }
       }
       for (String name : emptyFolders(files)) {
         Optional<Path> folder = declared(name, patterns, true);

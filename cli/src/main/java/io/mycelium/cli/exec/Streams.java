@@ -2,42 +2,63 @@ package io.mycelium.cli.exec;
 
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.output.StandardOutput;
 import io.mycelium.cli.task.ResultPrinter;
 import io.mycelium.cli.task.StoredStdout;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.LogQuery;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.fleet.routes.TaskStatusFacts.LogFile;
 import io.mycelium.fleet.routes.TasksApi;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Passes a command's log and its standard output on to the streams of this process. */
 final class Streams {
-  /** Begins a line of the standard output in a log. */
-  private static final String STDOUT = "(stdout) ";
+  /** Begins the copy of a line of the standard output in a log. */
+  private static final String LIVE = "(live) ";
 
   /** Begins the lines in which a node shows the standard output of a failed program. */
   private static final Pattern EXCERPT =
       Pattern.compile(
           "\\((stdout(\\) |, Base64\\) | has \\d+ bytes; )|\\d+ bytes of stdout are left out)");
 
-  private static final Duration LATE_STDOUT = Duration.ofMinutes(1);
+  /** The command's last line may lack its end. */
+  private static final Pattern STATUS =
+      Pattern.compile("(?s)(.*)\\(exit status ([1-9]\\d{0,2})\\)");
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
   private final FleetCommand command;
   private final Connection fleet;
   private final boolean isLive;
+  private final LivePrint printed = new LivePrint();
 
   /** The lines of the last attempt that may repeat its standard output. */
   private final List<String> held = new ArrayList<>();
 
+  private final Set<String> notices = new HashSet<>();
+  private boolean isUnreachable;
   private long lastIndex;
   private long attempt;
+  private Optional<Integer> status = Optional.empty();
 
-  /** With {@code isLive}, the standard output is in the log. */
+  /** With {@code isLive}, the standard output is printed from the log if that has a copy. */
   Streams(FleetCommand command, Connection fleet, boolean isLive) {
     this.command = command;
     this.fleet = fleet;
@@ -49,6 +70,7 @@ final class Streams {
     long before = lastIndex;
     return fleet.outlasting(
         () -> {
+          isUnreachable = false;
           fleet
               .client()
               .logItems(task, LogQuery.ALL.continuedAfter(lastIndex))
@@ -58,43 +80,91 @@ final class Streams {
   }
 
   private void print(Resource item) {
-    long index = Long.parseLong(item.name());
-    if (index <= lastIndex) {
-      return;
-    }
-    lastIndex = index;
     TasksApi.LogLineFacts facts = item.as(TasksApi.LogLineFacts.class);
-    if (facts.attempt() != attempt && attempt != 0) {
-      held.clear();
-      command.note("mycelium: the command has started again, as attempt " + facts.attempt());
+    long index = Long.parseLong(item.name());
+    boolean isNew = index > lastIndex;
+    lastIndex = Math.max(index, lastIndex);
+    // A notice may have the index of the line before it.
+    String notice = Objects.requireNonNullElse(facts.notice(), "");
+    if (!notice.isEmpty()) {
+      isUnreachable |= notice.equals(TasksApi.LogLineFacts.UNREACHABLE);
+      if (notices.add(facts.line())) {
+        command.note("mycelium: " + facts.line());
+      }
+    } else if (isNew) {
+      if (facts.attempt() != attempt && attempt != 0) {
+        held.clear();
+        status = Optional.empty();
+        command.note("mycelium: the command has started again, as attempt " + facts.attempt());
+      }
+      attempt = facts.attempt();
+      print(facts.line());
     }
-    attempt = facts.attempt();
-    String line = facts.line();
-    if (isLive && line.startsWith(STDOUT)) {
-      var _ = command.print(line.substring(STDOUT.length()));
-    } else if (!isLive && EXCERPT.matcher(line).lookingAt()) {
+  }
+
+  private void print(String line) {
+    Matcher exit = STATUS.matcher(line);
+    if (line.startsWith(LIVE)) {
+      if (isLive) {
+        printed.add(line.substring(LIVE.length()));
+        var _ = command.print(line.substring(LIVE.length()));
+      }
+    } else if (EXCERPT.matcher(line).lookingAt()) {
       held.add(line);
+    } else if (exit.matches()) {
+      status = Optional.of(Math.min(Execution.NOT_RUN, Integer.parseInt(exit.group(2))));
+      if (!exit.group(1).isEmpty()) {
+        command.note(exit.group(1));
+      }
     } else {
       command.note(line);
     }
   }
 
-  /** Prints the standard output of an ended task, unless the log has done that. */
-  void printResult(Task task) {
-    ResultPrinter printer = new ResultPrinter(command.line(), command.fleet, fleet.client().api());
+  /** Prints the rest of both streams, and returns the command's exit status if it has one. */
+  Optional<Integer> finish(Task task) {
+    Deadline end = Deadline.after(PATIENCE);
+    for (var _ = printLog(task.id()); isUnreachable && !end.isOver(); ) {
+      Polling.pause(RETRY_AFTER);
+      var _ = printLog(task.id());
+    }
     if (task.hasSucceeded()) {
       held.forEach(command::note);
-      if (task.result().length > 0 || ResultPrinter.fileOf(task).isPresent()) {
-        var _ = printer.print(task);
-      }
-    } else if (!held.isEmpty()) {
+      printResult(task);
+    } else if (!held.isEmpty() && printed.isEmpty()) {
       Supplier<Task> again =
           () -> fleet.outlasting(() -> fleet.client().await(task.id(), Duration.ZERO));
-      printer.printStdout(
-          task, new StoredStdout(attempt, command.fleet).await(task, again, LATE_STDOUT));
+      LogFile stdout = new StoredStdout(attempt, command.fleet).await(task, again, PATIENCE);
+      printer().printStdout(task, stdout);
     }
     if (command.out().checkError()) {
       throw new RefusedException("the standard output could not be written");
     }
+    return task.hasSucceeded()
+        ? Optional.of(0)
+        : status.filter(
+            _ -> task.facts(TaskStatusFacts.Failure.class).code().equals("program-failed"));
+  }
+
+  private void printResult(Task task) {
+    Optional<NamedFile> file = ResultPrinter.fileOf(task);
+    if (printed.isEmpty()) {
+      if (task.result().length > 0 || file.isPresent()) {
+        var _ = printer().print(task);
+      }
+      return;
+    }
+    // On a terminal, it is no fault that a log drops colours and splits long lines.
+    boolean mustBeExact = !(command.out() instanceof StandardOutput out) || out.isRedirected();
+    String digest = file.map(NamedFile::digest).orElseGet(() -> Digest.of(task.result()).hex());
+    if ((mustBeExact || !notices.isEmpty()) && !printed.has(digest)) {
+      throw new RefusedException(
+          "the printed lines differ from the standard output, which the log could not hold as it is; get it with 'mycelium task output %s --result'"
+              .formatted(task.id()));
+    }
+  }
+
+  private ResultPrinter printer() {
+    return new ResultPrinter(command.line(), command.fleet, fleet.client().api());
   }
 }

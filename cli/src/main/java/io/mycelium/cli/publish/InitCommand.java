@@ -7,6 +7,7 @@ import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.image.ContainerImage;
 import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
@@ -93,6 +94,11 @@ public final class InitCommand extends OutputCommand {
   @Override
   public Integer call() {
     ComponentId component = component();
+    if (shell && !Program.isShellName(component.value())) {
+      throw new RefusedException(
+          "a shell can't be named '%1$s'; add --component shell, or --component shell-%1$s"
+              .formatted(component));
+    }
     Path description = ProgramFolder.description(folder);
     if (Files.exists(description, LinkOption.NOFOLLOW_LINKS)) {
       throw new RefusedException(

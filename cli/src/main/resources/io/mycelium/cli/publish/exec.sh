@@ -2,8 +2,8 @@
 # Runs the command of 'mycelium exec': puts the inputs at their paths, and collects the outputs.
 #
 # A file is named work/PATH below the working directory, root/PATH elsewhere, and has +x after
-# that first part if it is executable. The output "folders" lists empty folders, and status/N
-# stands for the exit status N of a command that has failed.
+# that first part if it is executable. The output "folders" lists empty folders. The log of a
+# command that has failed ends with its status, which tells that from a failure of this script.
 # shellcheck disable=SC2016 # Inner shells expand their own arguments.
 
 # The underscore keeps these apart from the command's environment.
@@ -63,6 +63,22 @@ make_folder() {
   [ -d "$1" ] || mkdir -p -- "$1" || fail "the folder $1 can't be made; an image must be writable"
 }
 
+# Makes the listed folders, and files that exist but fail when they are read. Prints their paths.
+place_unsent() {
+  while read -r _path; do
+    ! is_of_node "$_path" || continue
+    case $_path in */*) make_folder "${_path%/*}" ;; esac
+    [ -e "$_path" ] || (umask 777 && : >"$_path") || exit
+    printf '%s\0' "$_path"
+  done
+}
+
+# All inputs get one time, so that the order of the copies makes none of them look outdated.
+set_times() {
+  [ ! -d "$_in/$1" ] ||
+    (cd "$_in/$1" && find . -exec sh -c 'cd "$0" && touch -r "$@"' "$2" "$_in" {} +) || exit
+}
+
 prepare() {
   ! is_of_node "$_work" || refuse_mount "the working directory $_work"
   make_folder "$_work"
@@ -76,13 +92,13 @@ prepare() {
   place work+x "$_work" 755
   place root / 644
   place root+x / 755
-  # The input "unsent" lists folders, and files that are to exist but fail when they are read.
-  [ ! -f "$_in/unsent" ] || while read -r _path; do
-    if [ ! -e "$_path" ] && ! is_of_node "$_path"; then
-      case $_path in */*) make_folder "${_path%/*}" ;; esac
-      [ -d "$_path" ] || (umask 777 && : >"$_path") || exit
-    fi
-  done <"$_in/unsent"
+  if [ -f "$_in/unsent" ]; then
+    place_unsent <"$_in/unsent" >"$_out/times" && xargs -0 -r touch -r "$_in" -- <"$_out/times" && rm "$_out/times" || exit
+  fi
+  set_times work "$_work"
+  set_times work+x "$_work"
+  set_times root /
+  set_times root+x /
 }
 
 run() (
@@ -94,7 +110,7 @@ run() (
   exec "$@" 0>/dev/null
 )
 
-# Logs whole lines, so that those of the two streams stay apart.
+# Logs line by line, so that short lines of the two streams stay apart.
 log() {
   while read -r _line || [ -n "$_line" ]; do printf '%s%s\n' "$1" "$_line"; done >&2
 }
@@ -164,7 +180,8 @@ fi
 
 eval "set -- $_command"
 if [ "$_live" = true ]; then
-  _status=$({ { { run "$@" 4>&-; echo $? >&4; } 2>&1 >&3 3>&- | log ''; } 3>&1 | log '(stdout) '; } 4>&1)
+  exec 5>&1
+  _status=$({ { { run "$@" 4>&- 5>&-; echo $? >&4; } 2>&1 >&3 3>&- | log ''; } 3>&1 | tee -a /dev/fd/5 | log '(live) '; } 4>&1)
 else
   run "$@"
   _status=$?
@@ -178,5 +195,5 @@ if [ -n "$_outputs$_logs" ]; then
   done
   describe
 fi
-[ "$_status" = 0 ] || { mkdir -p "$_out/status" && : >"$_out/status/$_status"; }
+[ "$_status" = 0 ] || echo "(exit status $_status)" >&2
 exit "$_status"

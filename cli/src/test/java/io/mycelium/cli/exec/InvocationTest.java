@@ -37,7 +37,9 @@ final class InvocationTest {
   @CsvSource({
     "*.bam, x.bam, true",
     "*.bam, d/x.bam, false",
-    "d, d/e/f, true",
+    "d, d/e/.f, true",
+    "*, .git/config, false",
+    ".g*, .git/config, true",
     "d/e, d, false",
     "x[1], x[1], true",
     "x[1], x1, true",

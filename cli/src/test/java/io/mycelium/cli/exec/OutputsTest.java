@@ -125,14 +125,24 @@ final class OutputsTest {
   }
 
   @Test
+  void bringBack_besideAnUnchangedInputThatIsALink_leavesTheLink() throws IOException {
+    Path link = Files.createSymbolicLink(work.resolve("tree/link"), Path.of("old"));
+    NamedFile input = stored("work/tree/link", "old");
+
+    declaring("tree")
+        .bringBack(List.of(input, stored("work/tree/index", "new")), Set.of(input), true);
+
+    assertThat(link).isSymbolicLink();
+    assertThat(work.resolve("tree/index")).hasContent("new");
+  }
+
+  @Test
   void bringBack_afterAFailure_takesOnlyLogs() throws IOException {
-    List<NamedFile> files =
-        List.of(stored("work/tree/old", "half"), stored("work/log", "why"), stored("status/3", ""));
+    List<NamedFile> files = List.of(stored("work/tree/old", "half"), stored("work/log", "why"));
 
     declaring("tree").bringBack(files, Set.of(), false);
 
     assertThat(work.resolve("tree/old")).hasContent("old");
     assertThat(work.resolve("log")).hasContent("why");
-    assertThat(Outputs.status(files)).contains(3);
   }
 }

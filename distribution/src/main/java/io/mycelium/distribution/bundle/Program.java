@@ -126,6 +126,14 @@ public record Program(
     return operations.containsKey(EXEC);
   }
 
+  /**
+   * Whether a component of this name may run commands. The name tells an admin what a token grants,
+   * and keeps a later release from turning another component into a shell.
+   */
+  public static boolean isShellName(String component) {
+    return component.equals("shell") || component.startsWith("shell-");
+  }
+
   /** Whether it asks for something that only the sandbox provides, apart from an image. */
   public boolean needsSandbox() {
     return runsCommands() || !sandbox.equals(SandboxSpec.NONE);

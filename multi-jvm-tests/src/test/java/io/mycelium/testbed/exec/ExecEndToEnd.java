@@ -80,7 +80,13 @@ final class ExecEndToEnd {
             test "$(cat err run.log)" = "$(printf 'oops\\nwhy')" -a ! -e half
             mycelium exec -- seq 50000 | cmp - <(seq 50000)
             mycelium exec -- sh -c 'false | true; false; echo lenient'
+            mycelium exec --id live --live -- seq 3 | cmp - <(seq 3)
+            mycelium exec --id live -- seq 3 | cmp - <(seq 3)
+            exits 255 mycelium exec --live -- printf %20000s x >long 2>err
+            grep 'the printed lines differ' err
+            mycelium config set tasks.erasable true
             exits 1 mycelium exec -- cat
+            mycelium config set tasks.erasable false
             exits 127 mycelium exec -- no-such-tool
             exits 255 mycelium exec --time-limit 1s -- tail -f /dev/null
             """);

@@ -23,14 +23,14 @@ final class Terminal {
     work = fleet.work();
     Shell.program(
         Files.createDirectories(work.resolve("bin")).resolve("mycelium"),
-        "MYCELIUM_SKIP_BUILD=1 exec '%s/mycelium' \"$@\"".formatted(Internals.home()));
+        "exec '%s/mycelium' \"$@\"".formatted(Internals.home()));
   }
 
   /** Runs a script that must succeed in this folder, and returns all that it has printed. */
   String run(String folder, String script) throws IOException, InterruptedException {
     String start =
         """
-        export MYCELIUM_DATA=$WORK/founder
+        export MYCELIUM_DATA=$WORK/founder MYCELIUM_SKIP_BUILD=1
         mkdir -p "$WORK/%1$s" && cd "$WORK/%1$s"
         trap 'echo "failed: $BASH_COMMAND"' ERR
         """

@@ -17,6 +17,11 @@ public final class CommandRights {
   /** Refuses a caller's own command, unless the caller is an admin or its token names the shell. */
   static Optional<Outcome> refusal(NetworkTask body, Principal who) {
     String shell = body.loads().getFirst().component().value();
+    if (isCommand(body) && !Program.isShellName(shell)) {
+      return forbidden(
+          "%s may not run unsigned commands; publish it as 'shell' or 'shell-NAME'"
+              .formatted(shell));
+    }
     // A pattern such as s* is no decision to allow unsigned commands.
     return !isCommand(body) || who.role() == Role.ADMIN || who.components().contains(shell)
         ? Optional.empty()

@@ -16,9 +16,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class CommandRightsTest {
   private static NetworkTask task(String operation) {
+    return task("shell", operation);
+  }
+
+  private static NetworkTask task(String component, String operation) {
     return TaskBodies.of(
         new TaskSubmission(
-            new TaskId("t"), "run-component", "shell", "*", operation, new byte[0], Map.of()));
+            new TaskId("t"), "run-component", component, "*", operation, new byte[0], Map.of()));
   }
 
   @ParameterizedTest
@@ -37,6 +41,13 @@ final class CommandRightsTest {
 
     assertThat(CommandRights.refusal(task(Program.EXEC), who).isEmpty()).isEqualTo(isAllowed);
     assertThat(CommandRights.refusal(task("main"), who)).isEmpty();
+  }
+
+  @Test
+  void tokenOfAnotherComponent_gainsNothingWhenThatBecomesAShell() {
+    Principal who = new Principal("billing", Role.OPERATOR, List.of("invoices"), "");
+
+    assertThat(CommandRights.refusal(task("invoices", Program.EXEC), who)).isPresent();
   }
 
   @Test
