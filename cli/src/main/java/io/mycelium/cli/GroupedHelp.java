@@ -45,7 +45,7 @@ final class GroupedHelp {
   private static final List<Group> GROUPS =
       List.of(
           new Group(EVERYDAY, EXAMPLES.stream().map(GroupedHelp::name).toList()),
-          new Group("Commands and workflow engines", "exec"),
+          new Group("Commands and workflow engines", "exec engine"),
           new Group("Configure work", "resident secret config apply diff export"),
           new Group("Watch and audit", "logs wait events notify doctor cache memory audit"),
           new Group("Machines", "join-token join leave autostart node node-process"),

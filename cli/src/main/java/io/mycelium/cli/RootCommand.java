@@ -13,6 +13,7 @@ import io.mycelium.cli.config.DiffCommand;
 import io.mycelium.cli.config.ExportCommand;
 import io.mycelium.cli.dashboard.DashboardCommand;
 import io.mycelium.cli.declared.DeclaredVerbs;
+import io.mycelium.cli.exec.EngineCommand;
 import io.mycelium.cli.exec.ExecCommand;
 import io.mycelium.cli.fleet.BackupCommand;
 import io.mycelium.cli.fleet.BackupScheduleCommand;
@@ -113,6 +114,7 @@ public final class RootCommand extends BaseCommand {
           PublishCommand.class,
           RunCommand.class,
           ExecCommand.class,
+          EngineCommand.class,
           TaskCommand.class,
           JobVerbsCommand.class,
           ScheduleVerbsCommand.class,

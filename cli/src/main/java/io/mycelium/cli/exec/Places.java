@@ -25,6 +25,10 @@ record Places(Path workdir) {
     return requireFree(workdir.resolve(path).normalize(), role);
   }
 
+  static boolean isOfTheSandbox(Path path) {
+    return OF_THE_SANDBOX.matcher(path.normalize().toString()).matches();
+  }
+
   private static Path requireFree(Path path, String role) {
     if (path.toString().chars().anyMatch(each -> Character.isISOControl(each) || each == '\\')) {
       throw new RefusedException(

@@ -1,0 +1,134 @@
+package io.mycelium.cli.exec;
+
+import io.mycelium.audit.option.TaskOptionTable;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.TextFile;
+import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Submits the job of a workflow engine, and records which outputs are to come back. */
+@Command(
+    name = "submit",
+    description = "Submits a command as 'exec' does, prints the id of its task, and does not wait.")
+final class EngineSubmitCommand extends FleetCommand {
+  /** An engine fails a job that it can't submit. */
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  @Mixin private final CommandOptions options = new CommandOptions();
+
+  @Option(
+      names = "--snakemake",
+      paramLabel = "JOBSCRIPT",
+      description =
+          "Takes the command, its files, threads, memory and time from a job script of Snakemake.")
+  private @Nullable Path jobScript;
+
+  @Parameters(paramLabel = "COMMAND", description = "The program and its arguments.")
+  private List<String> words = new ArrayList<>();
+
+  @Override
+  public Integer call() {
+    if (words.isEmpty() == (jobScript == null)) {
+      throw usage("give either a command or --snakemake");
+    }
+    if (line().getParseResult().hasMatchedOption(TaskOptionTable.REUSE.flag())) {
+      throw usage("the engine decides what runs again; leave out --reuse");
+    }
+    try {
+      if (jobScript != null) {
+        return submitScript(jobScript.toAbsolutePath());
+      }
+      Invocation invocation = options.invocation(words, options.outputs, options.logs);
+      return submit(invocation, Inputs.of(options.inputs, options.places()), Map.of());
+    } catch (IOException e) {
+      throw new RefusedException("the job can't be submitted: " + RefusedException.reason(e), e);
+    }
+  }
+
+  private int submitScript(Path script) throws IOException {
+    SnakemakeJob job = SnakemakeJob.parse(TextFile.read(script));
+    if (options.shared) {
+      return submit(
+          options.invocation(job.command(), List.of(), List.of()), new Inputs(), job.options());
+    }
+    Places places = options.places();
+    List<String> inputs = inputs(job, script, places);
+    Invocation invocation =
+        options.invocation(
+            job.command(),
+            declared(job.paths("output"), options.outputs),
+            declared(job.paths("log"), options.logs));
+    Set<Path> named =
+        inputs.stream().map(path -> places.resolve(path, "the input")).collect(Collectors.toSet());
+    // An unreadable file among the outputs could not be copied back.
+    List<OutputPattern> returned = invocation.returned(true);
+    Predicate<Path> own =
+        path -> named.contains(path) || returned.stream().anyMatch(each -> each.covers(path));
+    Path copies = Files.createTempDirectory("mycelium-workflow");
+    try {
+      Inputs all = WorkflowFiles.of(places, own, copies).and(Inputs.of(inputs, places));
+      // The job waits for the folder of its script.
+      all.emptyFolders().add(script.resolveSibling(""));
+      return submit(invocation, all, job.options());
+    } finally {
+      FileTree.delete(copies);
+    }
+  }
+
+  /** The system's folders are the node's own. */
+  private List<String> inputs(SnakemakeJob job, Path script, Places places) {
+    Stream<String> awaited =
+        Stream.of(script + ".waitforfilesfile.txt").filter(list -> Files.exists(Path.of(list)));
+    return Stream.of(job.paths("input").stream(), job.snakefile().stream(), awaited)
+        .flatMap(paths -> paths)
+        .filter(path -> !Places.isOfTheSandbox(places.workdir().resolve(path)))
+        .collect(Collectors.toCollection(() -> new ArrayList<>(options.inputs)));
+  }
+
+  private List<String> declared(List<String> ofJob, List<String> ofOptions) {
+    Places places = options.places();
+    return Stream.concat(
+            ofJob.stream().map(path -> places.text(places.resolve(path, "the output"))),
+            ofOptions.stream())
+        .toList();
+  }
+
+  /** A task option of the command line replaces that of the job. */
+  private int submit(Invocation invocation, Inputs given, Map<String, String> ofJob)
+      throws IOException {
+    Inputs inputs = new Inputs().and(given);
+    Connection connection = new Connection(this, PATIENCE);
+    // The names of nodes need the fleet.
+    var _ = connection.outlasting(connection::client);
+    TaskSubmission template = options.task(CommandOptions.newId(), fleet);
+    for (Map.Entry<String, String> option : ofJob.entrySet()) {
+      if (!template.options().containsKey(option.getKey())) {
+        template = template.withOption(option.getKey(), option.getValue());
+      }
+    }
+    TaskSubmission task =
+        CommandOptions.with(
+            template, template.id().value(), invocation.input(inputs.emptyFolders(), false));
+    List<NamedFile> files = inputs.named(connection.upload(inputs.files().values()));
+    JobRecords.here().add(task.id(), invocation);
+    return print(connection.outlasting(() -> connection.submit(task, files)).id().value());
+  }
+}

@@ -1,0 +1,158 @@
+package io.mycelium.testbed.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.testbed.Internals;
+import io.mycelium.testbed.support.WorkerFleet;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Real workflow engines on a member that shares a folder, and a worker that shares none. */
+@Tag("engines")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class EnginesEndToEnd {
+  /** With it, Snakemake polls every second instead of every ten. */
+  private static final String QUICKLY = "export CI=true\n";
+
+  private static final String WORKFLOW =
+      """
+      mkdir -p data scripts && seq 300000 >data/numbers.txt && echo 'lines: 150000' >config.yaml
+      cat >scripts/add.py <<'END'
+      print("adding", file=open(snakemake.log[0], "w"))
+      print(sum(map(int, open(snakemake.input[0]))), file=open(snakemake.output[0], "w"))
+      END
+      cat >Snakefile <<'END'
+      configfile: "config.yaml"
+      def sums(wildcards):
+          folder = checkpoints.split.get().output[0]
+          return expand("sums/{part}.txt", part=sorted(glob_wildcards(folder + "/{part}.txt").part))
+      rule total:
+          input: sums
+          output: "total.txt"
+          shell: "cat {input} >{output}"
+      checkpoint split:
+          input: "data/numbers.txt"
+          output: directory("parts")
+          shell: "mkdir {output} && split -l {config[lines]} --additional-suffix=.txt {input} {output}/"
+      rule add:
+          input: "parts/{part}.txt"
+          output: "sums/{part}.txt"
+          log: "logs/{part}.log"
+          resources: mem_mb=100, runtime=5
+          script: "scripts/add.py"
+      END
+      """;
+
+  @AutoClose private final WorkerFleet fleet = new WorkerFleet();
+  private final Terminal terminal = new Terminal(fleet);
+
+  EnginesEndToEnd() throws IOException {}
+
+  @BeforeAll
+  void publishTheShells() throws Exception {
+    fleet.verbs().done("up", "--detach", "--nodes", "1", "--advertise", fleet.address());
+    var _ = fleet.join("worker");
+    terminal.run(
+        "admin",
+        """
+        mkdir ../shared
+        echo "mycelium.programs.folders.work { path = \\"$WORK/shared\\", components = [shell-here], writable = true, same-path = true }" >>../founder/mycelium.conf
+        mycelium restart
+        mycelium init shell --shell && mycelium publish shell
+        mycelium init shell-here --shell && echo 'folders: [work]' >>shell-here/component.yaml && mycelium publish shell-here
+        """);
+  }
+
+  @Test
+  void snakemake_onAWorkerThroughARestart_givesItsOwnOutputs_andAProof() throws Exception {
+    terminal.run("alone", WORKFLOW + "snakemake -c1");
+
+    String proof =
+        terminal.run(
+            "staged",
+            QUICKLY
+                + WORKFLOW
+                + """
+                mycelium engine snakemake-profile ../profile -- --on worker-1
+                snakemake --profile ../profile >run.txt 2>&1 &
+                eventually 'grep -qs Submitted run.txt'
+                mycelium restart
+                wait $! || { cat run.txt; false; }
+                for made in parts sums logs total.txt; do diff -r $made ../alone/$made; done
+                mycelium audit attest total.txt --out ../proof
+                """);
+
+    assertThat(proof).contains("work/parts/aa.txt", "work/sums/ab.txt", "work/data/numbers.txt");
+  }
+
+  @Test
+  void snakemake_whenAJobFails_hasItsMessageAndItsLog() throws Exception {
+    terminal.run(
+        "failing",
+        QUICKLY
+            + """
+            seq 300000 >large.txt
+            printf 'rule a:\\n  output: "a"\\n  log: "a.log"\\n  shell: "echo begun >{log}; wc -l large.txt >{output}"\\n' >Snakefile
+            mkdir extra && touch extra/.gitkeep
+            mycelium engine snakemake-profile profile -- --log extra
+            exits 1 snakemake --profile profile
+            grep 'large.txt: Permission denied' .snakemake/log/*.log
+            test "$(cat a.log)" = begun -a ! -e a
+            id=$(mycelium engine submit -- tail -f /dev/null)
+            test "$(profile/status "$id")" = running
+            profile/cancel "$id"
+            eventually "profile/status $id | grep -qx failed"
+            """);
+  }
+
+  @Test
+  void snakemake_inASharedFolder_copiesNothing() throws Exception {
+    String refusal =
+        terminal.run(
+            "shared/snakemake",
+            QUICKLY
+                + """
+                printf 'rule a:\\n  output: "a"\\n  resources: mem_mb=100\\n  shell: "echo $MYCELIUM_MEMORY_BYTES | tee undeclared >{output}"\\n' >Snakefile
+                mycelium engine snakemake-profile profile -- --shared --shell shell-here
+                snakemake --profile profile
+                test "$(cat a undeclared | xargs)" = '300000000 300000000'
+                exits 255 mycelium exec --shell shell-here --in a --out a -- true
+                """);
+
+    assertThat(refusal).contains("which the node provides");
+  }
+
+  @Test
+  void cromwell_withTheConfigurationOfTheManual_runsAScatter() throws Exception {
+    String page = Files.readString(Internals.home().resolve("docs/operating/engines.md"));
+    String configuration = page.split("```hocon\n", 2)[1].split("```", 2)[0];
+    Files.writeString(
+        Files.createDirectories(fleet.work().resolve("shared/cromwell")).resolve("fleet.conf"),
+        configuration.replace("--shared", "--shared --shell shell-here"));
+
+    terminal.run(
+        "shared/cromwell",
+        """
+        cat >workflow.wdl <<'END'
+        version 1.0
+        task square {
+          input { Int n }
+          command <<< echo "$((~{n} * ~{n})) in $MYCELIUM_MEMORY_BYTES" >>>
+          runtime { memory: "100 MiB" minutes: 5 }
+          output { String line = read_string(stdout()) }
+        }
+        workflow squares {
+          scatter (n in [2, 3]) { call square { input: n = n } }
+          output { Array[String] lines = square.line }
+        }
+        END
+        env -u JAVA_HOME cromwell -Dconfig.file=fleet.conf run workflow.wdl >run.txt 2>&1 || { tail -n 60 run.txt; false; }
+        grep -F '"squares.lines": ["4 in 104857600", "9 in 104857600"]' run.txt || { tail -n 60 run.txt; false; }
+        """);
+  }
+}
