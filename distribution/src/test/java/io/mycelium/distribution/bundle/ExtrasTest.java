@@ -48,7 +48,7 @@ final class ExtrasTest {
   void extras_thatAreMisspelt_areRefusedByName() {
     assertThatThrownBy(() -> new Extras(0, 0, List.of("root"), Map.of()))
         .hasMessageContaining(
-            "'root' is none of [kubernetes, manage-updates, read-audit, run-steps, submit-tasks]");
+            "'root' is none of [kubernetes, manage-updates, read-audit, run-commands, run-steps, submit-tasks]");
     assertThatThrownBy(() -> new Extras(0, 0, List.of(), Map.of("put", "key:string")))
         .hasMessageContaining("input 'key:string'");
     assertThatThrownBy(() -> PLAIN.withExtras(new Extras(0, 0, List.of(), Map.of("get", ""))))
