@@ -116,11 +116,16 @@ final class EngineStatusCommand extends FleetCommand {
     if (records.openIds().size() < 2) {
       return _ -> false;
     }
-    return Stream.of("submitted", "placed", "preparing", RUNNING)
-            .flatMap(state -> connection.client().list(ResourceKind.TASKS, Map.of("state", state)))
-            .map(Resource::name)
-            .collect(Collectors.toSet())
-        ::contains;
+    try {
+      return Stream.of("submitted", "placed", "preparing", RUNNING)
+              .flatMap(state -> connection.client().list(ResourceKind.TASKS, Map.of("state", state)))
+              .map(Resource::name)
+              .collect(Collectors.toSet())
+          ::contains;
+    } catch (RefusedException e) {
+      // The list only saves requests, and each job can still be asked for itself.
+      return _ -> false;
+    }
   }
 
   private void noteRunning(Predicate<String> isRunning) throws IOException {

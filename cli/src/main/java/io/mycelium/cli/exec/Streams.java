@@ -131,11 +131,15 @@ final class Streams {
     if (task.hasSucceeded()) {
       held.forEach(command::note);
       printResult(task);
-    } else if (!held.isEmpty() && printed.isEmpty()) {
+    } else if (!held.isEmpty() && (printed.isEmpty() || mustBeExact())) {
       Supplier<Task> again =
           () -> fleet.outlasting(() -> fleet.client().await(task.id(), Duration.ZERO));
       LogFile stdout = new StoredStdout(attempt, command.fleet).await(task, again, PATIENCE);
-      printer().printStdout(task, stdout);
+      if (printed.isEmpty()) {
+        printer().printStdout(task, stdout);
+      } else {
+        requirePrinted(task, stdout.digest(), "--stdout");
+      }
     }
     if (command.out().checkError()) {
       throw new RefusedException("the standard output could not be written");
@@ -154,13 +158,21 @@ final class Streams {
       }
       return;
     }
-    // On a terminal, it is no fault that a log drops colours and splits long lines.
-    boolean mustBeExact = !(command.out() instanceof StandardOutput out) || out.isRedirected();
-    String digest = file.map(NamedFile::digest).orElseGet(() -> Digest.of(task.result()).hex());
-    if ((mustBeExact || !notices.isEmpty()) && !printed.has(digest)) {
+    if (mustBeExact()) {
+      requirePrinted(task, file.map(NamedFile::digest).orElseGet(() -> Digest.of(task.result()).hex()), "--result");
+    }
+  }
+
+  /** On a terminal, it is no fault that a log drops colours and splits long lines. */
+  private boolean mustBeExact() {
+    return !(command.out() instanceof StandardOutput out) || out.isRedirected() || !notices.isEmpty();
+  }
+
+  private void requirePrinted(Task task, String digest, String option) {
+    if (!printed.has(digest)) {
       throw new RefusedException(
-          "the printed lines differ from the standard output, which the log could not hold as it is; get it with 'mycelium task output %s --result'"
-              .formatted(task.id()));
+          "the printed lines differ from the standard output, which the log could not hold as it is; get it with 'mycelium task output %s %s'"
+              .formatted(task.id(), option));
     }
   }
 

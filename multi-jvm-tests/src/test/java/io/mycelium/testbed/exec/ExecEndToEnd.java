@@ -84,6 +84,10 @@ final class ExecEndToEnd {
             mycelium exec --id live -- seq 3 | cmp - <(seq 3)
             exits 255 mycelium exec --live -- printf %20000s x >long 2>err
             grep 'the printed lines differ' err
+            exits 255 mycelium exec --live -- sh -c 'printf %20000s x; exit 3' >long 2>err
+            grep 'the printed lines differ.*--stdout' err
+            exits 3 mycelium exec --live -- sh -c 'seq 3; exit 3' >short
+            seq 3 | cmp - short
             mycelium config set tasks.erasable true
             exits 1 mycelium exec -- cat
             mycelium config set tasks.erasable false

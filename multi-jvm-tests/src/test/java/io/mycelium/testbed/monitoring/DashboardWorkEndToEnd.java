@@ -180,6 +180,8 @@ final class DashboardWorkEndToEnd {
 
     show("events?search=node-1&type=task.placed", "tbody", "job.both.1", "hello");
     look("events");
+    show("events?search=%22node-1%22&type=task.placed", "main", "No event matches");
+    show("events?type=task.placed&since=-1h&cursor=1000000000000000", "tbody", "hello");
     show("events?until=2020-01-01T00:00:00Z", "main", "No event matches");
     show("events", "tbody", "yearly");
     browser.click("//a[.='Older']");

@@ -10,6 +10,7 @@ import { el, empty, filter, header, loading, notice, searchBox, table, taskLink 
 const PAGE = 50;
 /** The most events that the node looks through for one request. */
 const WINDOW = 1000;
+const CLOCK_MARGIN_MS = 3_600_000;
 
 const COLUMNS = [
   ['Index', (event) => event.index],
@@ -22,11 +23,20 @@ const COLUMNS = [
 /** The search for the shown page: the `events` so far, and the index `below` which it has not looked. */
 let search;
 
-/** Events have the ids of nodes where the page shows their names. */
+/** Events have the ids of nodes where the page shows their names. Quoted text stays as it is. */
 function filters() {
-  const { type, principal, node, since, until } = route.query;
-  const withIds = (text) => text?.replace(/[\w.-]+/g, (word) => nodeNamed(word) ?? word);
-  return { search: withIds(route.query.search), type, principal: withIds(principal), node, since, until };
+  const { search: text, type, principal, node, since, until } = route.query;
+  const asId = (word) => nodeNamed(word) ?? word;
+  return {
+    search: /^"(.*)"$/.exec(text ?? '')?.[1] ?? text?.replace(/[\w.-]+/g, asId),
+    type, principal: principal?.replace(/(?<=^node:).+/, asId), node, since, until,
+  };
+}
+
+/** Whether the log up to an index is older than a time, by more than the clocks of members differ. */
+async function isBefore(index, time) {
+  const [event] = factsOf(await request(withQuery('/v1/events', { after: index, limit: 1 })));
+  return Date.parse(event?.at) < Date.parse(time) - CLOCK_MARGIN_MS;
 }
 
 /** Reads back from an index until it has a page of events. Another search or view ends it. */
@@ -37,7 +47,7 @@ async function readBack(own, parameters) {
       const after = Math.max(0, own.below - WINDOW);
       const page = await request(withQuery('/v1/events', { ...parameters, after, limit: WINDOW }));
       own.events.push(...factsOf(page).filter((event) => event.index <= own.below).toReversed());
-      own.below = after;
+      own.below = parameters.since && await isBefore(after, parameters.since) ? 0 : after;
       redraw();
     }
   } catch (error) {
@@ -60,6 +70,7 @@ function found(parameters, upTo) {
 
 /** Without a filter, the page follows the end of the log. */
 function latest(upTo) {
+  search = undefined;
   const below = Math.max(0, upTo - PAGE - 1);
   const [page] = need(watch(withQuery('/v1/events', { after: below, limit: PAGE + 1 }), { slot: 'events' }));
   return { events: factsOf(page).filter((event) => event.index <= upTo).toReversed(), below, ended: true };
@@ -85,7 +96,7 @@ export function eventsView() {
   const { cursor } = route.query;
   const [{ index }, nodes] = need(watch('/v1/clock', { slot: 'last event' }), watch('/v1/nodes', { every: 15_000 }));
   const parameters = filters();
-  const upTo = Number(cursor) || index;
+  const upTo = Math.min(Number(cursor) || index, index);
   const { events, below, ended, error } = Object.values(parameters).some(Boolean) ? found(parameters, upTo) : latest(upTo);
   const older = events[PAGE]?.index ?? (ended && !error && below);
   const lines = (label, format) => answerButton(label, `events.${format}`, withQuery('/v1/audit/export', { ...parameters, format }));
@@ -95,6 +106,8 @@ export function eventsView() {
     el('.filters', searchBox('Search events'), textFilter('type', 'Type, such as task.failed'), textFilter('principal', 'Principal'),
       filter('node', factsOf(nodes).map((is) => [is.node, nodeName(is.node)]).sort(byText(([, name]) => name))),
       timeFilter('since', 'From'), timeFilter('until', 'Before')),
+    parameters.search !== route.query.search && !route.query.search.startsWith('"')
+      && el('p.note', 'The name of a node stands for that node. To search for the text itself, put it in double quotes.'),
     error && notice('bad', `The search has stopped at event ${count(below)}: ${error.message}.`),
     table(events.slice(0, PAGE), (event) => event.index, COLUMNS, ended && !error && empty('No event matches')),
     !ended && loading(`Searching; ${count(below)} older events are left`),
