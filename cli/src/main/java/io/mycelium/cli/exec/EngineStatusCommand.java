@@ -118,7 +118,8 @@ final class EngineStatusCommand extends FleetCommand {
     }
     try {
       return Stream.of("submitted", "placed", "preparing", RUNNING)
-              .flatMap(state -> connection.client().list(ResourceKind.TASKS, Map.of("state", state)))
+              .flatMap(
+                  state -> connection.client().list(ResourceKind.TASKS, Map.of("state", state)))
               .map(Resource::name)
               .collect(Collectors.toSet())
           ::contains;

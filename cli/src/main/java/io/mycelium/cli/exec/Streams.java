@@ -159,13 +159,18 @@ final class Streams {
       return;
     }
     if (mustBeExact()) {
-      requirePrinted(task, file.map(NamedFile::digest).orElseGet(() -> Digest.of(task.result()).hex()), "--result");
+      requirePrinted(
+          task,
+          file.map(NamedFile::digest).orElseGet(() -> Digest.of(task.result()).hex()),
+          "--result");
     }
   }
 
   /** On a terminal, it is no fault that a log drops colours and splits long lines. */
   private boolean mustBeExact() {
-    return !(command.out() instanceof StandardOutput out) || out.isRedirected() || !notices.isEmpty();
+    return !(command.out() instanceof StandardOutput out)
+        || out.isRedirected()
+        || !notices.isEmpty();
   }
 
   private void requirePrinted(Task task, String digest, String option) {

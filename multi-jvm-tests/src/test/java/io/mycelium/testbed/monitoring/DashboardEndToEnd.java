@@ -3,6 +3,7 @@ package io.mycelium.testbed.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.distribution.SparePorts;
 import io.mycelium.testbed.Browser;
 import io.mycelium.testbed.Fleet;
@@ -101,9 +102,21 @@ final class DashboardEndToEnd {
 
   @BeforeAll
   static void start() throws IOException {
-    new WrittenComponent("greeter", "1.0.0", GREETER, "", "", "").publish(FLEET.fleet());
+    publishGreeter("1.0.0");
     FLEET.fleet().verbs().done("release", "policy", "greeter", "manual");
     started = Browser.start(FLEET.fleet().work().resolve("browser"));
+  }
+
+  private static void publishGreeter(String version) throws IOException {
+    Fleet fleet = FLEET.fleet();
+    WrittenComponent greeter = new WrittenComponent("greeter", version, GREETER, "", "", "");
+    Path prepared = greeter.prepare(fleet.projectHome(), fleet.work());
+    Path file = prepared.resolve("declaration.json");
+    ObjectNode declaration = (ObjectNode) TestJson.parse(Files.readString(file));
+    ObjectNode operations = declaration.putObject("operations");
+    List.of("echo", "fail", "greet", "serve").forEach(name -> operations.put(name, "Greets."));
+    Files.writeString(file, TestJson.write(declaration));
+    greeter.publish(fleet, prepared);
   }
 
   @AfterAll
@@ -249,7 +262,7 @@ final class DashboardEndToEnd {
             TaskOrder.ofKind("host-virtual-machine", "host")
                 .withId("vm.db.1")
                 .withOption("zone", "east"));
-    new WrittenComponent("greeter", "1.1.0", GREETER, "", "", "").publish(fleet);
+    publishGreeter("1.1.0");
     Waiting.awaitTrue(
         "the start of the rollout",
         Waiting.LIMIT,
@@ -427,7 +440,9 @@ final class DashboardEndToEnd {
   private void logIn(String node) {
     browser.open("about:blank");
     browser.open(link(verbs.done("dashboard", "--no-open", "--node", node)).orElseThrow());
-    browser.await("main", "Zone north");
+    // A login returns to the view in which the last one has ended.
+    browser.await("aside", "Log out");
+    show("fleet", "main", "Zone north");
   }
 
   private void logInThroughProxy(String... options) throws IOException {
@@ -442,7 +457,7 @@ final class DashboardEndToEnd {
 
   private void submit(String id, String operation) {
     show("submit?component=greeter", "form", "Operation");
-    browser.type("//input[@name='operation']", operation);
+    browser.click("//select[@name='operation']/option[.='%s']".formatted(operation));
     browser.type("//textarea", '"' + MARKUP + '"');
     browser.type("//input[@name='task']", id + "\n");
     browser.await("h1", id);
