@@ -113,6 +113,8 @@ final class OpenApiEndToEnd {
     call("retryTask", "waits");
     call("rerunTask", "done");
     call("moveTask", node, "done");
+    assertThat(call("getLife", NETWORK, node).path("stages")).isNotEmpty();
+    send("makeInput", Map.of("operation", "monitor.sample", "arguments", List.of()), NETWORK);
     for (String task : List.of("done", "waits", "runs")) {
       Stream.of("getTask", "getTaskLog", "listAttempts", "explainTask")
           .forEach(id -> call(id, task));
@@ -158,6 +160,7 @@ final class OpenApiEndToEnd {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> call("getJob", "batch").at("/facts/state").asText().equals("cancelled"));
+    assertThat(call("listOwners", "job.batch.1").at("/items/0/name").asText()).isEqualTo("batch");
     check("listJobResults", api.get(path("listJobResults", "batch") + "?items=1"));
     Stream.of("listJobItems", "getJobUsage", "explainJob", "retryJob", "cancelJob")
         .forEach(id -> call(id, "batch"));
