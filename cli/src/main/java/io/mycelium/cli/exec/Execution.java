@@ -29,7 +29,7 @@ record Execution(String item, Invocation invocation, Inputs inputs, TaskSubmissi
   private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
   private static final Duration SILENT_TURN = Duration.ofSeconds(20);
 
-  /** What the commands of one call share. */
+  /** The parts that all commands of one call share. */
   record Session(
       FleetCommand command,
       Connection fleet,

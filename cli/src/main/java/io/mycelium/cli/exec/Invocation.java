@@ -26,7 +26,7 @@ record Invocation(
     return new Places(Path.of(workdir));
   }
 
-  /** What comes back from a command with this outcome. */
+  /** The paths that come back from a command with this outcome. */
   List<OutputPattern> returned(boolean hasSucceeded) {
     return patterns(hasSucceeded ? Stream.concat(logs.stream(), outputs.stream()).toList() : logs);
   }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What this machine knows of the jobs that an engine has submitted, in a folder of its working
+ * This machine's records of the jobs that an engine has submitted, in a folder of its working
  * directory. {@code ID.json} has the declarations of an open job, and {@code ID.ended} the outcome
  * of one whose outputs are back. {@code ID.running} lets a script answer once without a request.
  */

@@ -81,7 +81,7 @@ public final class TaskAttempts {
 
   private final NavigableMap<Long, Attempt> attempts = new TreeMap<>();
 
-  /** Those of the latest attempt. */
+  /** The pauses of the latest attempt. */
   private final List<AttemptPause> pauses = new ArrayList<>();
 
   private @Nullable NodeId placedOn;
