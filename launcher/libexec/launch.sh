@@ -76,7 +76,7 @@ describe_terminal() {
 # The JDK keeps classes of components in soft references, which must go at the second collection.
 # A node removes the shutdown hooks of a component, which needs --add-opens.
 # Warnings of the JVM go to standard error, apart from the output of commands.
-# AES and GCM are fast only once C2 has compiled their callers, which the start-up cache would delay by gigabytes.
+# Hashes, AES and GCM are fast only once C2 has compiled their callers, which the start-up cache would delay by gigabytes.
 # JDK 25 mixes up some adapters in a start-up cache, and then warns at every start.
 flags=(
   -Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
@@ -84,6 +84,8 @@ flags=(
   --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   --add-opens java.base/java.lang=ALL-UNNAMED
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01'
+  '-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.01'
+  '-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA*::*,0.01'
   -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
 )
 if [[ "${MYCELIUM_HEAP:-}" =~ ^([1-8][0-9]|90)%$ ]]; then
@@ -253,7 +255,7 @@ launch() {
   if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi
   # The JVMs of the demo and of tests end too soon to repay the C2 compiler for any but the hottest code.
   if [[ "${1:-}" == demo || "${MYCELIUM_SHORT_LIVED:-}" == true ]]; then
-    java+=(-XX:Tier4{InvocationThreshold=100000,MinInvocationThreshold=12000,CompileThreshold=300000,BackEdgeThreshold=800000})
+    java+=("${LATE_C2[@]}")
   elif [[ "${MYCELIUM_SHORT_LIVED:-}" == c1 ]]; then
     # Unlike TieredStopAtLevel, a command passes this on to wardens and nodes.
     java+=(-XX:CompilationMode=quick-only -XX:ReservedCodeCacheSize=240m)

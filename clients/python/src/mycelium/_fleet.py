@@ -127,7 +127,7 @@ class Fleet:
 
         A dict is added to `args`, and any other value becomes the field `key`. The items are
         named `line-1`, `line-2` and so on. `parallel` is the most tasks at a time, and
-        `batch=100` suits short programs. The other arguments are those of `submit`.
+        The other arguments are those of `submit`.
 
         NumPy's arrays and scalars are converted. Give a DataFrame as `table.to_dict("records")`.
         An item that replaces a field of `args` causes a warning.

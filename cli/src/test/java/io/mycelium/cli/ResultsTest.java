@@ -435,21 +435,6 @@ final class ResultsTest {
   }
 
   @Test
-  void job_ofManyShortItems_endsWithAHintToBatchThem() throws IOException {
-    assertThat(runItems(2_000, 12, "")).endsWith("add --batch 100.\n").contains("12 ms");
-    assertThat(runItems(200, 12, "")).contains("--batch 12.");
-    assertThat(
-            List.of(
-                runItems(2_000, 200, ""),
-                runItems(99, 12, ""),
-                runItems(2_000, 12, " --batch 1"),
-                runItems(2_000, 12, " --reuse"),
-                runItems(2_000, 12, " --option on-cut-off=10min"),
-                runItems(2_000, 12, " -o json")))
-        .noneMatch(text -> text.contains("--batch"));
-  }
-
-  @Test
   void job_whoseOpenItemsAllWait_hasNotEnded() throws IOException {
     job("waiting");
     Map<String, ?> facts =
@@ -463,18 +448,6 @@ final class ResultsTest {
   }
 
   /** The output of a new job whose programs each take this long. */
-  private String runItems(int items, int durationMs, String options) throws IOException {
-    job("1.0.1");
-    Map<String, Object> facts = new HashMap<>(Map.of("job", "j", "items", items, "parallel", 16));
-    facts.putAll(Map.of("state", "running", "running", 16, "submitted", "2020-01-01T00:00:00Z"));
-    answers.put("/v1/jobs", resource("j", Map.copyOf(facts)));
-    facts.putAll(Map.of("state", "succeeded", "running", 0, "succeeded", items));
-    answers.put("/v1/jobs/j", resource("j", facts));
-    Object task = resource("a", Map.of("usage", Map.of("duration-ms", durationMs)));
-    answers.put("/v1/jobs/j/results", items(resource("a", Map.of("number", 1, "task", task))));
-    return said(0, runJob().replace(" --job j", "") + options);
-  }
-
   @Test
   void refusedSubmission_doesNotGoOn() {
     answers.put("/v1/tasks", 403);

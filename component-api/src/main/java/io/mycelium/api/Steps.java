@@ -134,6 +134,8 @@ public interface Steps {
    *     otherwise 0. Since API 0.1.3
    * @param unfinishedRerun always empty from a node of version 0.5.0 or later, which itself has the
    *     next run finish a {@linkplain Step#rerun rerun}. Since API 0.1.3
+   * @param parallel from {@link #await}: how many tasks of its step to keep open at least, since
+   *     the last ones were short; else 0. Since API 0.1.4
    */
   record Status(
       State state,
@@ -142,7 +144,20 @@ public interface Steps {
       String reason,
       List<Entry> outputs,
       long startedMs,
-      String unfinishedRerun) {
+      String unfinishedRerun,
+      int parallel) {
+    /** The status of a task that says nothing about the pace of its step. */
+    public Status(
+        State state,
+        String task,
+        boolean own,
+        String reason,
+        List<Entry> outputs,
+        long startedMs,
+        String unfinishedRerun) {
+      this(state, task, own, reason, outputs, startedMs, unfinishedRerun, 0);
+    }
+
     /** The status of any task but an earlier run's that has succeeded. */
     public Status(State state, String task, boolean own, String reason, List<Entry> outputs) {
       this(state, task, own, reason, outputs, 0, "");

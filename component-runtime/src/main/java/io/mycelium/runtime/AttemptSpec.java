@@ -6,7 +6,6 @@ import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param isCheck whether it is a health check of the attempt that has this port
  * @param settings the only ones that its program sees; null to follow the component's
  * @param adoptable null if its program must end with this JVM
- * @param batch null unless further items may follow in its sandbox
  */
 public record AttemptSpec(
     TaskId task,
@@ -34,14 +32,12 @@ public record AttemptSpec(
     int port,
     boolean isCheck,
     @Nullable Map<String, String> settings,
-    @Nullable Adoptable adoptable,
-    @Nullable Items batch) {
+    @Nullable Adoptable adoptable) {
 
   /**
    * The task's options for the attempt. No step changes them.
    *
    * @param files its input files
-   * @param isBatch whether the task's input is a batch of a job's items
    * @param sharesSandbox whether other items of its job or step may run in its sandbox before it
    * @param erasable whether the task can be erased
    * @param standing whether a service or resident owns the task, so that nobody waits for a result
@@ -51,7 +47,6 @@ public record AttemptSpec(
    */
   public record Options(
       List<FileLists.Entry> files,
-      boolean isBatch,
       boolean sharesSandbox,
       boolean erasable,
       boolean standing,
@@ -63,7 +58,7 @@ public record AttemptSpec(
     public static final Options NONE = plain(false);
 
     private static Options plain(boolean standing) {
-      return new Options(List.of(), false, false, false, standing, "", Claim.NONE, null, null);
+      return new Options(List.of(), false, false, standing, "", Claim.NONE, null, null);
     }
   }
 
@@ -93,24 +88,6 @@ public record AttemptSpec(
     public static final Adoption NEVER = new Adoption(false, Duration.ZERO, Duration.ZERO);
   }
 
-  /** The further items of a batch. */
-  @FunctionalInterface
-  public interface Items {
-    /**
-     * Takes the outcome and the outputs of a program whose sandbox can run another item, and puts
-     * that item's inputs into the same folders. May block.
-     *
-     * <p>INVARIANT: the sandbox still runs, so no path below the entries of the output folder may
-     * be followed.
-     *
-     * @return empty to end the sandbox; the outcome is then that of the attempt
-     */
-    Optional<Item> next(TaskOutcome outcome);
-  }
-
-  /** An item of a batch. */
-  public record Item(TaskId task, byte[] input) {}
-
   /** Refuses an input above the limit and an attempt below 1. */
   public AttemptSpec {
     if (input.length > TaskContext.MAX_INPUT_BYTES) {
@@ -137,7 +114,6 @@ public record AttemptSpec(
         0,
         false,
         null,
-        null,
         null);
   }
 
@@ -155,52 +131,34 @@ public record AttemptSpec(
   public AttemptSpec reportingTo(AttemptListener other) {
     return new AttemptSpec(
         task, attempt, operation, input, options, other, folders, port, isCheck, settings,
-        adoptable, batch);
+        adoptable);
   }
 
   /** A copy with its folders. */
   public AttemptSpec in(AttemptFolders own) {
     return new AttemptSpec(
-        task, attempt, operation, input, options, listener, own, port, isCheck, settings, adoptable,
-        batch);
+        task, attempt, operation, input, options, listener, own, port, isCheck, settings,
+        adoptable);
   }
 
   /** A copy with a port. */
   public AttemptSpec on(int chosen) {
     return new AttemptSpec(
         task, attempt, operation, input, options, listener, folders, chosen, isCheck, settings,
-        adoptable, batch);
+        adoptable);
   }
 
   /** A copy with the settings that its program sees. */
   public AttemptSpec withSettings(@Nullable Map<String, String> values) {
     return new AttemptSpec(
         task, attempt, operation, input, options, listener, folders, port, isCheck, values,
-        adoptable, batch);
+        adoptable);
   }
 
   /** A copy whose program may outlive this JVM. */
   public AttemptSpec adoptableBy(Adoptable node) {
     return new AttemptSpec(
-        task, attempt, operation, input, options, listener, folders, port, isCheck, settings, node,
-        batch);
-  }
-
-  /** A copy for an item of a batch, which further ones may follow. */
-  public AttemptSpec forItem(Item item, Items further) {
-    return new AttemptSpec(
-        item.task(),
-        attempt,
-        operation,
-        item.input(),
-        options,
-        listener,
-        folders,
-        port,
-        isCheck,
-        settings,
-        adoptable,
-        further);
+        task, attempt, operation, input, options, listener, folders, port, isCheck, settings, node);
   }
 
   /** A silent check of this attempt, which needs neither the journal nor room on the node. */
@@ -215,7 +173,6 @@ public record AttemptSpec(
         own,
         port,
         true,
-        null,
         null,
         null);
   }

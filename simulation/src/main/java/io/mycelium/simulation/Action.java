@@ -66,7 +66,9 @@ enum Action {
   CANARY(Subject.NONE, 1),
   COPIED_TOKEN(Subject.NONE, 3),
   SWAP(Subject.COMPONENT, 3),
-  PROGRAM(Subject.COMPONENT, 8);
+  PROGRAM(Subject.COMPONENT, 8),
+  SHORT_JOB(Subject.COMPONENT, 0.7),
+  REUSING_JOB(Subject.NONE, 0.7);
 
   /** The kind of name that a step has. */
   enum Subject {

@@ -193,7 +193,11 @@ final class EntityTypes {
     JobPorts jobs =
         new JobPorts(
             process,
-            name -> (job, item) -> launches.item(name.task(item), job),
+            name ->
+                (job, item) ->
+                    job.plan().recipe() == null
+                        ? launches.item(name.task(item), job)
+                        : process.world.reuse.launch(process, name, job, item),
             task -> Processors.places(task, process.view.current()),
             clock,
             Duration.ofSeconds(5));

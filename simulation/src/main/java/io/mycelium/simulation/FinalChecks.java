@@ -232,7 +232,11 @@ final class FinalChecks {
       boolean succeeded =
           journal.tasks.of(task.value()) instanceof TaskState.Ended end
               && end.outcome() == TaskState.Outcome.SUCCEEDED;
-      if (succeeded != (job.statusOf(item) == JobState.Status.SUCCEEDED)) {
+      boolean counted = job.statusOf(item) == JobState.Status.SUCCEEDED;
+      // A cancelled job with reuse leaves its tasks to others, and need not count their results.
+      if (job.plan().recipe() == null
+          ? succeeded != counted
+          : counted != world.reuse.hasResult(task) && (counted || job.cancelledBy() == null)) {
         world.safety.broken(
             new Violation(
                 "JOB_COUNTS",

@@ -1,7 +1,9 @@
 package io.mycelium.simulation;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
@@ -22,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** Asks for equal work through the product's search, and checks what that shares. */
 final class Reuse {
@@ -32,6 +35,9 @@ final class Reuse {
 
   /** The keys of which a task has left the journal; a search may count past the gap. */
   private final Set<String> withGaps = new HashSet<>();
+
+  private final Set<TaskId> succeeded = new HashSet<>();
+  private int launches;
 
   Reuse(World world) {
     this.world = world;
@@ -51,19 +57,22 @@ final class Reuse {
     }
   }
 
-  private SharedTasks.Found await(NodeProcess node, Work work, String trace, boolean cancels) {
-    ComponentRegistry registry = SignedReleases.REGISTRY;
-    Recipe recipe =
-        new Recipe(
+  /** The recipe of some work. */
+  static Recipe recipe(Work work) {
+    return new Recipe(
+        SignedReleases.STEP,
+        SignedReleases.VERSIONS.getFirst(),
+        Recipe.contentOf(
+            SignedReleases.REGISTRY.log().releases(SignedReleases.STEP),
             SignedReleases.STEP,
-            SignedReleases.VERSIONS.getFirst(),
-            Recipe.contentOf(
-                registry.log().releases(SignedReleases.STEP),
-                SignedReleases.STEP,
-                work.operation()),
-            Recipe.digest(Map.of()),
-            List.of(),
-            false);
+            work.operation()),
+        Recipe.digest(Map.of()),
+        List.of(),
+        false);
+  }
+
+  private SharedTasks.Found obtain(NodeProcess node, Work work, String trace) {
+    Recipe recipe = recipe(work);
     SharedTasks.Asker asker =
         new SharedTasks.Asker(
             Workload.ADMIN,
@@ -75,10 +84,48 @@ final class Reuse {
         new TaskSearch(
             world.threads.entities(node),
             new SimulatedReader(world),
-            registry,
+            SignedReleases.REGISTRY,
             _ -> Optional.empty());
+    return search.obtain(asker, recipe.key(work, ""), work, _ -> {}, _ -> {});
+  }
+
+  /** Launches an item of a job with reuse. All such jobs have the same items. */
+  CompletableFuture<Launch> launch(NodeProcess node, JobName name, JobState job, int item) {
+    if (job.cancelledBy() != null) {
+      return CompletableFuture.completedFuture(Launch.failed("the job was cancelled"));
+    }
+    Work work = job.plan().template().work().withInput(new byte[] {(byte) item});
+    CompletableFuture<Launch> launch = new CompletableFuture<>();
+    world.threads.start(
+        node,
+        "%s-%d".formatted(name.task(item), ++launches),
+        _ -> {
+          Launch known = Launch.delayed("the search has failed");
+          try {
+            SharedTasks.Found found = obtain(node, work, name.value());
+            if (found.launch().hasEnded()) {
+              check(work, found);
+            }
+            if (found.launch().status() == Launch.Status.SUCCEEDED) {
+              succeeded.add(name.task(item));
+            }
+            known = found.launch();
+          } finally {
+            Launch last = known;
+            node.afterMs(0, () -> launch.complete(last));
+          }
+        });
+    return launch;
+  }
+
+  /** Whether the search has found a result for an item. */
+  boolean hasResult(TaskId item) {
+    return succeeded.contains(item);
+  }
+
+  private SharedTasks.Found await(NodeProcess node, Work work, String trace, boolean cancels) {
     while (true) {
-      SharedTasks.Found found = search.obtain(asker, recipe.key(work, ""), work, _ -> {}, _ -> {});
+      SharedTasks.Found found = obtain(node, work, trace);
       if (found.launch().hasEnded()) {
         return found;
       }

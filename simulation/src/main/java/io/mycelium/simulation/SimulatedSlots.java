@@ -7,7 +7,10 @@ import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.AttemptUpdate;
+import io.mycelium.runtime.AttemptUsage;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.fetch.Wanted;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.time.Duration;
@@ -174,17 +177,28 @@ final class SimulatedSlots implements Slots {
               1_000, () -> spec.listener().tell(new AttemptUpdate.Checked(PORT, true, "")));
         } else if (!operation.equals(ENDLESS)) {
           long totalMs = Long.parseLong(operation.substring(operation.indexOf('-') + 1));
-          process.afterMs(Math.max(0, totalMs - ranMs), this::finish);
+          process.afterMs(Math.max(0, totalMs - ranMs), () -> finish(totalMs));
         }
       }
 
-      private void finish() {
+      private void finish(long totalMs) {
         if (spec.operation().startsWith("fail") && holder.attempt() <= 2) {
           end("fails", AttemptResult.failed("as planned"));
         } else if (process.world.faults.hit(Action.FULL_DISK, process.machine.name).isPresent()) {
           end(Safety.NO_ROOM, AttemptResult.failed(Safety.NO_ROOM).outOfRoomIf(true));
         } else {
-          end(Safety.SUCCEEDS, AttemptResult.succeeded(spec.input()));
+          AttemptUsage usage = new AttemptUsage(totalMs, null, null, false, false, false);
+          end(
+              Safety.SUCCEEDS,
+              new AttemptResult(
+                  new TaskOutcome.Succeeded(spec.input()),
+                  FailureCode.OPERATION_FAILED,
+                  usage,
+                  null,
+                  false,
+                  false,
+                  List.of(),
+                  null));
         }
       }
 

@@ -180,6 +180,7 @@ final class Workload {
       case COPIED_TOKEN -> world.tokens.request(step);
       case SWAP -> stores.swap(step);
       case PROGRAM -> submitProgram(step);
+      case SHORT_JOB, REUSING_JOB -> new ShortItems(world).submit(step);
       default -> throw new IllegalArgumentException(step + " is no request");
     }
   }

@@ -15,7 +15,8 @@ public enum Feature {
       "a release that the root key has signed, or a rotation that ends its right to publish"),
   IMAGE_VOLUMES("0.5.0", "a program whose image has volumes"),
   ALLOWED_KILLS("0.5.0", "a task that allows killed processes"),
-  OWN_SANDBOXES("0.5.0", "a batch size of 1"),
+  ITEM_GROUPS("0.5.0", "a batch size of 1"),
+  RETRIED_ITEMS("0.5.0", "counting the retry of an item for its job"),
   TASK_MEMORY("0.5.0", "a task with its own memory"),
   UNSIGNED_COMMANDS("0.5.0", "a program that runs unsigned commands"),
   ;

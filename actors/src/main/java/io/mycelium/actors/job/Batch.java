@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of a task that runs several items of a job. The task's result lists their {@link
- * Outcome outcomes}. Its files and log lines have their item's number in front, and input files
- * without one are for all items.
+ * The input of a task that ran several items of a job, as 0.4.0 and earlier stored it. The task's
+ * result lists their {@link Outcome outcomes}. Its files and log lines have their item's number in
+ * front, and input files without one are for all items.
  *
  * <p>INVARIANT: events store these records as JSON, and these prefixes.
  *

@@ -1,7 +1,5 @@
 package io.mycelium.actors.job;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.KeptFiles;
@@ -9,83 +7,20 @@ import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.KilledProcesses;
-import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
-import io.mycelium.api.FileNames;
-import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureCode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the task of a {@link Batch}, and derives its items from it. Pure. */
+/** Derives the items of a {@link Batch} from its task. Pure. */
 public final class BatchTasks {
-  /** A batch's inputs and outputs stay on its node until its end. */
-  public static final long MAX_FILE_BYTES = 256L << 20;
-
-  /** Added to the time limit for each item, to stop its program. */
-  private static final Duration TO_STOP = Duration.ofMinutes(1);
-
   private BatchTasks() {}
-
-  /**
-   * The task for as many of these items as fit into one; empty if that is none.
-   *
-   * @param template that of the job, with its input decrypted
-   */
-  public static Optional<NetworkTask> of(
-      JobState job, NetworkTask template, SortedMap<Integer, ItemPage.Item> items) {
-    Work work = template.work();
-    List<Batch.Member> members = new ArrayList<>();
-    Batch batch =
-        new Batch(job.submitter().trace(), work.timeLimit().toMillis(), work.input(), members);
-    List<TaskFile> files = new ArrayList<>(work.files());
-    long inputBytes = Batch.json(batch).length;
-    long fileBytes = 0;
-    for (Map.Entry<Integer, ItemPage.Item> item : items.entrySet()) {
-      Batch.Member member = new Batch.Member(item.getKey() + 1, item.getValue().input());
-      List<TaskFile> own =
-          item.getValue().files().stream()
-              .map(
-                  file ->
-                      TaskFile.of(Batch.filePrefix(member.number()) + file.name(), file.content()))
-              .toList();
-      long withInput = inputBytes + Batch.json(member).length + 1;
-      long withFiles = fileBytes + own.stream().mapToLong(TaskFile::sizeBytes).sum();
-      if (withInput <= TaskContext.MAX_INPUT_BYTES
-          && withFiles <= MAX_FILE_BYTES
-          && fits(files.size(), own.stream().map(TaskFile::name).toList())) {
-        members.add(member);
-        files.addAll(own);
-        inputBytes = withInput;
-        fileBytes = withFiles;
-      }
-    }
-    if (members.isEmpty() || work.files().stream().anyMatch(file -> file.name().startsWith("#"))) {
-      return Optional.empty();
-    }
-    Duration limit =
-        Collections.min(
-            List.of(
-                work.timeLimit().plus(TO_STOP).multipliedBy(members.size()), Work.MAX_TIME_LIMIT));
-    return Optional.of(
-        template.with(
-            changed(work, Batch.json(batch), limit, files).with(work.options().withoutRetries())));
-  }
-
-  /** Whether a batch with this many input or output files can also have those with these names. */
-  public static boolean fits(int files, Collection<String> names) {
-    return files + names.size() <= FileNames.MAX_FILES
-        && names.stream().allMatch(name -> name.getBytes(UTF_8).length <= FileNames.MAX_NAME_BYTES);
-  }
 
   private static Work changed(Work work, byte[] input, Duration limit, List<TaskFile> files) {
     return new Work(

@@ -6,14 +6,15 @@ import io.mycelium.actors.task.body.Work;
 import io.mycelium.runtime.AttemptUsage;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 
 /**
- * Tells whether short items of a job end in quick succession. More of them then stay open, so that
- * they share the forced writes of the journal and of their outputs. Thread-safe.
+ * Tells whether short items of a job or a step end in quick succession. More of them then stay
+ * open, so that they share the forced writes of the journal and of their outputs. Thread-safe.
  */
 public final class ItemPace {
-  /** The fewest open items while they are short. With half as many, groups stay too small. */
-  static final int SHORT_WIDTH = 128;
+  /** With half as many, the forced writes still cost more than the items. */
+  private static final int GROUP_SIZE = 64;
 
   private static final int MIN_ENDS = 16;
   private static final long WINDOW_MS = 1_000;
@@ -43,8 +44,18 @@ public final class ItemPace {
     return endsMs.size() == MIN_ENDS && Math.abs(nowMs - endsMs.getFirst()) <= WINDOW_MS;
   }
 
+  /** Whether no short item has ended in the second before this time. */
+  public synchronized boolean isIdle(long nowMs) {
+    return endsMs.isEmpty() || Math.abs(nowMs - endsMs.getLast()) > WINDOW_MS;
+  }
+
   /** The number of items to keep open on this many processors. */
-  public static long width(long places, boolean isQuick) {
-    return Math.max(Processors.ITEMS_EACH * places, isQuick ? SHORT_WIDTH : 0);
+  public static long width(Work work, long places, boolean isQuick) {
+    return Math.max(Processors.ITEMS_EACH * places, isQuick ? shortWidth(work) : 0);
+  }
+
+  /** The fewest open items while they are short: one group runs while the other is stored. */
+  public static int shortWidth(Work work) {
+    return 2 * Objects.requireNonNullElse(work.options().groupSize(), GROUP_SIZE);
   }
 }

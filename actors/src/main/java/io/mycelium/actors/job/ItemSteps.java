@@ -41,7 +41,10 @@ public final class ItemSteps {
           ended.steps().forEach(step -> numbers[step.item()] = step.number());
         }
       }
-      case JobEvent.Resized _, JobEvent.CancelRequested _, JobEvent.Ended _ -> {}
+      case JobEvent.Resized _,
+          JobEvent.CancelRequested _,
+          JobEvent.Ended _,
+          JobEvent.ItemRetried _ -> {}
     }
   }
 

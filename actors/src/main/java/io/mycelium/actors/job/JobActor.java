@@ -25,7 +25,8 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
   /** The codec of the stored events. */
   public static final EventCodec<JobEvent> EVENTS = EventCodec.of(JobEvent.class);
 
-  static final EventCodec<JobState> STATES = EventCodec.of(JobState.class);
+  static final EventCodec<JobState> STATES =
+      EventCodec.of(JobState.class).withUpcast("job.state", 1, fields -> fields);
 
   /** The declaration of this type of entity. */
   public static final EntityType<JobCommand, JobEvent, JobState> TYPE =
@@ -84,6 +85,7 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
       case JobCommand.Submit submit -> submit.by().cause("submit-job");
       case JobCommand.Cancel cancel -> cancel.by().cause("cancel-job");
       case JobCommand.Retry retry -> retry.by().cause("retry-job");
+      case JobCommand.RetryItem retry -> retry.cause();
       default -> Cause.of("core:job", "collect");
     };
   }
@@ -103,6 +105,14 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
               state,
               JobDecisions.retry(state, new JobEvent.Retried(by, baseline, recipe)),
               replyTo);
+      case JobCommand.RetryItem(int item, var cause, var replyTo) -> {
+        JobDecisions.Verdict verdict =
+            JobDecisions.retryItem(state, new JobEvent.ItemRetried(item, cause));
+        if (!verdict.events().isEmpty()) {
+          tasks.forget(item);
+        }
+        yield answer(state, verdict, replyTo);
+      }
       case JobCommand.Describe(var replyTo) -> {
         watched = true;
         yield Decision.reply(replyTo::tell, described(state));
@@ -142,7 +152,10 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
   /** Short items widen a job at once, while only a tick narrows it. */
   private Decision<JobEvent, JobState> wakeUp(JobState state) {
     List<JobEvent> ends = collect(state);
-    boolean widens = !ends.isEmpty() && state.parallel() < ItemPace.SHORT_WIDTH && isQuick();
+    boolean widens =
+        !ends.isEmpty()
+            && state.parallel() < ItemPace.shortWidth(state.plan().template().work())
+            && isQuick();
     return store(widens ? resized(state, ends) : ends);
   }
 

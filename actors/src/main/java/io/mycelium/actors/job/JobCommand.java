@@ -1,6 +1,7 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskReply;
@@ -28,6 +29,9 @@ public sealed interface JobCommand extends WireMessage {
       this(by, replyTo, null, null);
     }
   }
+
+  /** Retries the task of one item, which has failed or was cancelled. */
+  record RetryItem(int item, Cause cause, ActorRef<JobReply> replyTo) implements JobCommand {}
 
   /** Asks for the state. */
   record Describe(ActorRef<JobReply> replyTo) implements JobCommand {}

@@ -5,6 +5,7 @@ import io.mycelium.actors.task.body.NetworkTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** The rules of {@link JobActor}, as pure functions. */
@@ -32,7 +33,7 @@ final class JobDecisions {
     if (state.submitted() == null) {
       return Verdict.of(request);
     }
-    return state.plan().asRequested().equals(request.plan().asRequested())
+    return state.plan().asRequested().grouped().equals(request.plan().asRequested().grouped())
         ? Verdict.of()
         : Verdict.refused("exists with other items or options; choose another name");
   }
@@ -56,6 +57,21 @@ final class JobDecisions {
     return state.status() == JobState.Status.SUCCEEDED
         ? Verdict.refused("has succeeded, so there is nothing to retry")
         : Verdict.of(request);
+  }
+
+  static Verdict retryItem(JobState state, JobEvent.ItemRetried request) {
+    if (state.submitted() == null
+        || state.retryOf(request.item()).equals(Optional.of(request.cause()))) {
+      return Verdict.of();
+    }
+    if (state.cancelledBy() != null) {
+      return Verdict.refused("was cancelled; run its remaining items with 'mycelium job retry'");
+    }
+    return switch (state.statusOf(request.item())) {
+      case FAILED, RUNNING -> Verdict.of(request);
+      case WAITING -> Verdict.refused("is being retried, and will reach this item by itself");
+      case SUCCEEDED, CANCELLING, CANCELLED -> Verdict.refused("has this item as succeeded");
+    };
   }
 
   /** Records the ends that are known of open items, and the job's end with the last. */
@@ -101,7 +117,9 @@ final class JobDecisions {
     if (!state.isOpen() || state.cancelledBy() != null || !state.plan().followsFleet()) {
       return List.of();
     }
-    long wanted = ItemPace.width(places.applyAsLong(state.plan().template()), isQuick);
+    long wanted =
+        ItemPace.width(
+            state.plan().template().work(), places.applyAsLong(state.plan().template()), isQuick);
     int width =
         Math.clamp(Math.min(wanted, state.plan().items()), state.plan().minWidth(), MAX_WIDTH);
     return width == state.parallel() ? List.of() : List.of(new JobEvent.Resized(width));

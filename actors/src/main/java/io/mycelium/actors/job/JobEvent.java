@@ -1,6 +1,7 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.body.Baseline;
@@ -70,6 +71,10 @@ public sealed interface JobEvent {
       return baseline != null || recipe != null;
     }
   }
+
+  /** A user has asked to retry one item, which is open until its task has ended again. */
+  @EventType(name = "job.item-retried", openness = Openness.OPENED)
+  record ItemRetried(int item, Cause cause) implements JobEvent {}
 
   /** An item that reuses work, and the N of its task {@code step.KEY.N}; 0 without a task. */
   record Step(int item, int number) {}

@@ -3,16 +3,18 @@ package io.mycelium.actors.job;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The progress of a job through its items, with at most one bit for each.
  *
  * @param reached the items below this one have been opened at some time
  * @param next where the search for the next item continues; below {@code reached} after a retry
- * @param open the items that are submitted or about to be
+ * @param open the items that are submitted or about to be, in ascending order
  * @param failedBits a {@link BitSet} of the items that have failed and were not opened again
  */
 public record JobItems(int reached, int next, List<Integer> open, byte[] failedBits) {
@@ -29,6 +31,10 @@ public record JobItems(int reached, int next, List<Integer> open, byte[] failedB
   /** The number of items that have succeeded. */
   public int succeeded() {
     return reached - open.size() - failed().cardinality();
+  }
+
+  boolean isOpen(int item) {
+    return Collections.binarySearch(open, item) >= 0;
   }
 
   BitSet failed() {
@@ -71,6 +77,15 @@ public record JobItems(int reached, int next, List<Integer> open, byte[] failedB
     List<Integer> rest =
         open.stream().filter(item -> !failed.get(item) && !succeeded.contains(item)).toList();
     return new JobItems(reached, next, rest, failed.toByteArray());
+  }
+
+  /** The same with an item open that is below {@code next}. */
+  JobItems reopened(int item) {
+    BitSet failed = failed();
+    failed.clear(item);
+    List<Integer> opened =
+        Stream.concat(open.stream(), Stream.of(item)).distinct().sorted().toList();
+    return new JobItems(reached, next, opened, failed.toByteArray());
   }
 
   JobItems rewound() {

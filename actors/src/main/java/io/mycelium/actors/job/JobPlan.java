@@ -104,12 +104,17 @@ public record JobPlan(
     return new JobPlan(template.withBaseline(null), pages, parallel, webhook, null, null, keys);
   }
 
+  /** The same plan without batches: their size becomes that of its groups. */
+  public JobPlan grouped() {
+    return with(template.with(template.work().with(template.work().options().grouped())));
+  }
+
   /** The key of an item's decrypted task, in a job that has a recipe. */
   public Digest keyOf(NetworkTask task) {
     return Objects.requireNonNull(recipe).key(task.work(), isErasable() ? Recipe.ERASABLE : "");
   }
 
-  /** How many items share a task; 1 without batches. */
+  /** How many items share a task; 1 unless the job is from 0.4.0 or earlier. */
   public int batch() {
     return Objects.requireNonNullElse(template.work().options().batch(), 1);
   }

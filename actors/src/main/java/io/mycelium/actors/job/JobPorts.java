@@ -31,11 +31,11 @@ public record JobPorts(
     CompletableFuture<Launch> launch(JobState job, int item);
 
     /**
-     * The same for the batch whose first open item this is; {@code FAILED} if its items are to run
-     * in tasks of their own.
+     * Looks for the {@link Batch} of an item: {@code OPEN} if its task exists, and {@code FAILED}
+     * if its items are to run in tasks of their own.
      */
-    default CompletableFuture<Launch> launchBatch(JobState job, int item) {
-      return CompletableFuture.completedFuture(Launch.failed("this launcher makes no batches"));
+    default CompletableFuture<Launch> findBatch(JobState job, int item) {
+      return CompletableFuture.completedFuture(Launch.failed("there is no batch"));
     }
   }
 }

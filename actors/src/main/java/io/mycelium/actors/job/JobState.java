@@ -1,12 +1,14 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.runtime.event.EventType;
 import io.mycelium.runtime.event.Folding;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,19 +20,21 @@ import org.jspecify.annotations.Nullable;
  * @param cancelledBy null unless the job was cancelled since its submission or latest retry
  * @param failures the first failures since then
  * @param width the number of the latest {@link JobEvent.Resized}; null before the first
+ * @param itemRetries those of open items; null for none
  */
-@EventType(name = "job.state", version = 2, baseVersion = 1)
+@EventType(name = "job.state", version = 3, baseVersion = 2)
 public record JobState(
     JobEvent.@Nullable Submitted submitted,
     @Nullable Submitter retriedBy,
     @Nullable Submitter cancelledBy,
     JobItems items,
     List<JobEvent.Failure> failures,
-    @Added @Nullable Integer width)
-    implements Folding<JobEvent, JobState> {
+    @Added @Nullable Integer width,
+    @Added @Nullable List<JobEvent.ItemRetried> itemRetries)
+    implements Folding<JobEvent, JobState>, Extensible {
   /** Before the first event. */
   public static final JobState EMPTY =
-      new JobState(null, null, null, JobItems.NONE, List.of(), null);
+      new JobState(null, null, null, JobItems.NONE, List.of(), null, null);
 
   private static final int MAX_FAILURES = 10;
 
@@ -59,27 +63,66 @@ public record JobState(
   public JobState after(JobEvent event) {
     return switch (event) {
       case JobEvent.Submitted first ->
-          new JobState(first, null, null, items, failures, width).filled();
+          new JobState(first, null, null, items, failures, width, null).filled();
       case JobEvent.ItemsEnded ended ->
-          new JobState(
-                  submitted,
-                  retriedBy,
-                  cancelledBy,
+          with(
                   items.without(ended),
-                  Stream.concat(failures.stream(), ended.failed().stream())
-                      .limit(MAX_FAILURES)
-                      .toList(),
-                  width)
+                  Stream.concat(failures.stream(), ended.failed().stream()),
+                  retries())
               .filled();
       case JobEvent.Resized(int next) ->
-          new JobState(submitted, retriedBy, cancelledBy, items, failures, next).filled();
+          new JobState(submitted, retriedBy, cancelledBy, items, failures, next, itemRetries)
+              .filled();
       case JobEvent.CancelRequested(var by) ->
-          new JobState(submitted, retriedBy, by, items, failures, width);
+          new JobState(submitted, retriedBy, by, items, failures, width, itemRetries);
       case JobEvent.Ended() -> this;
+      case JobEvent.ItemRetried retry ->
+          with(
+              items.reopened(retry.item()),
+              failures.stream().filter(failure -> failure.item() != retry.item()),
+              Stream.concat(
+                  retries().filter(other -> other.item() != retry.item()), Stream.of(retry)));
       case JobEvent.Retried retry ->
-          new JobState(submittedWith(retry), retry.by(), null, items.rewound(), List.of(), width)
+          new JobState(
+                  submittedWith(retry), retry.by(), null, items.rewound(), List.of(), width, null)
               .filled();
     };
+  }
+
+  private JobState with(
+      JobItems next, Stream<JobEvent.Failure> failed, Stream<JobEvent.ItemRetried> retried) {
+    List<JobEvent.ItemRetried> open = retried.filter(retry -> next.isOpen(retry.item())).toList();
+    return new JobState(
+        submitted,
+        retriedBy,
+        cancelledBy,
+        next,
+        failed.limit(MAX_FAILURES).toList(),
+        width,
+        open.isEmpty() ? null : open);
+  }
+
+  private Stream<JobEvent.ItemRetried> retries() {
+    return Stream.ofNullable(itemRetries).flatMap(List::stream);
+  }
+
+  /** The cause of the retry of an open item, if a user has asked for that of this item alone. */
+  public Optional<Cause> retryOf(int item) {
+    return retries()
+        .filter(retry -> retry.item() == item)
+        .map(JobEvent.ItemRetried::cause)
+        .findAny();
+  }
+
+  /** Whether the task of an open item may have failed before. */
+  boolean hasRetries() {
+    return retriedBy != null || itemRetries != null;
+  }
+
+  // COMPAT(0.6): 0.4.0 reads only the base version.
+  @Override
+  public boolean usesAddedFields() {
+    return itemRetries != null;
   }
 
   private JobEvent.Submitted submittedWith(JobEvent.Retried retry) {
@@ -90,7 +133,13 @@ public record JobState(
   private JobState filled() {
     return cancelledBy == null
         ? new JobState(
-            submitted, retriedBy, null, items.filled(plan(), parallel()), failures, width)
+            submitted,
+            retriedBy,
+            null,
+            items.filled(plan(), parallel()),
+            failures,
+            width,
+            itemRetries)
         : this;
   }
 
@@ -135,8 +184,7 @@ public record JobState(
     if (item >= items.reached()) {
       return Status.WAITING;
     }
-    // Items are opened in ascending order.
-    return Collections.binarySearch(items.open(), item) >= 0 ? Status.RUNNING : Status.SUCCEEDED;
+    return items.isOpen(item) ? Status.RUNNING : Status.SUCCEEDED;
   }
 
   /** The number of items that have failed since the submission or the latest retry. */

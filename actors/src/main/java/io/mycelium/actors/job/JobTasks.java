@@ -20,8 +20,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * Launches, follows and cancels the tasks of a job's open items. Only the entity calls it.
  *
- * <p>Of a batch, only the first item without an outcome has an open task: the batch's, and after
- * that its own.
+ * <p>Of a {@link Batch}, only the first item without an outcome has an open task: the batch's, and
+ * after that its own.
  *
  * <p>The task of an item that reuses work may belong to others too. When it ends or the job is
  * cancelled, the item is launched again, and the launcher says what that means for it.
@@ -113,7 +113,7 @@ final class JobTasks {
     if (launching.size() < MAX_LAUNCHING) {
       CompletableFuture<Launch> launch =
           (awaitsBatch(state, item)
-                  ? launcher.launchBatch(state, item)
+                  ? launcher.findBatch(state, item)
                   : launcher.launch(state, item))
               .exceptionally(e -> Launch.delayed(e.toString()));
       launching.put(item, launch);
@@ -144,6 +144,13 @@ final class JobTasks {
     known.remove(item);
     outcomes.forEach(known::putIfAbsent);
     wake.run();
+  }
+
+  /** Forgets all answers about an item, so that it is launched again. */
+  void forget(int item) {
+    launching.keySet().remove(item);
+    known.remove(item);
+    followed.remove(name.task(item));
   }
 
   /** Repeats delayed launches and the requests to tasks, which forget them when they move. */
@@ -192,7 +199,7 @@ final class JobTasks {
           if (item != null) {
             endBatch(state, item, BatchTasks.outcomes(task, state));
           }
-        } else if (state.retriedBy() != null && launch.status() == Launch.Status.FAILED) {
+        } else if (state.hasRetries() && launch.status() == Launch.Status.FAILED) {
           confirm(task.task());
         } else {
           settle(task.task(), launch);

@@ -93,13 +93,6 @@ public final class PredecessorDecisions {
             .map(file -> beside(work.files(), file))
             .filter(file -> !present.contains(file))
             .toList();
-    for (TaskFile file : added) {
-      if (work.options().batch() != null && file.name().startsWith("#")) {
-        throw new IllegalArgumentException(
-            "the output '%s' of predecessor %s begins with '#', which marks the files of a batch's items; run the job without --batch"
-                .formatted(file.name(), id));
-      }
-    }
     try {
       FileLists.checkPacked(
           Stream.concat(work.files().stream(), added.stream()).map(TaskFile::name).toList());

@@ -69,7 +69,7 @@ final class RunnerClient {
             work.options().batch() != null,
             ports.adoptionRules().terms(running),
             baseline == null ? null : baseline.settings(),
-            !running.order().lane().job().isEmpty() && work.options().ownSandbox() == null,
+            !running.order().lane().job().isEmpty() && !work.options().hasOwnSandbox(),
             Objects.requireNonNullElse(work.options().memoryBytes(), 0L)));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
@@ -13,6 +14,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.Baseline;
+import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 final class JobActorTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
+  private static final Cause RETRY = Jobs.ADA.cause("retry");
   private static final JobName NAME = new JobName("books");
   private static final ItemPage PAGE =
       new ItemPage(
@@ -116,6 +119,40 @@ final class JobActorTest {
     }
 
     assertThat(described().state().items().open()).hasSize(128);
+  }
+
+  @Test
+  void failedItem_whoseTaskIsRetried_countsAgain_alsoAfterARecovery() {
+    answer = CompletableFuture.completedFuture(Launch.failed("no"));
+    kit.<JobReply>runCommand(to -> new JobCommand.Submit(Jobs.plan(1, 1), Jobs.ADA, to));
+    assertThat(after(new JobCommand.Wake()).status()).isEqualTo(JobState.Status.FAILED);
+
+    answer = CompletableFuture.completedFuture(Launch.OPEN);
+    kit.<JobReply>runCommand(to -> new JobCommand.RetryItem(0, RETRY, to));
+    kit.<JobReply>runCommand(to -> new JobCommand.RetryItem(0, RETRY, to));
+    assertThat(kit.restart().state().state().retryOf(0)).contains(RETRY);
+    kit.runCommand(new JobCommand.Wake());
+    assertThat(described().state().status()).isEqualTo(JobState.Status.RUNNING);
+    JobState ended =
+        after(new JobCommand.FromTask(Jobs.ended(NAME.task(0), Work.MAX_TIME_LIMIT, 5)));
+
+    assertThat(ended.tally()).isEqualTo("1 of 1 items succeeded, 0 failed");
+    assertThat(ended.failures()).isEmpty();
+    assertThat(ended.retryOf(0)).isEmpty();
+    assertThat(launched).containsExactly(0, 0, 0);
+  }
+
+  @Test
+  void openJobWithBatches_goesOnWithOneItemOfEachAtATime() {
+    JobPlan plan = Jobs.plan(6, 2);
+    JobPlan old = plan.with(Jobs.TASK.with(Jobs.TASK.work().with(Scheduling.NONE.withBatch(2))));
+    kit.<JobReply>runCommand(to -> new JobCommand.Submit(old, Jobs.ADA, to));
+    var _ = after(new JobCommand.Wake());
+    assertThat(launched).containsExactly(0, 2);
+
+    var _ = after(new JobCommand.FromTask(Jobs.ended(NAME.task(0), Work.MAX_TIME_LIMIT, 5)));
+
+    assertThat(launched).containsExactly(0, 2, 1);
   }
 
   @Test
@@ -224,6 +261,7 @@ final class JobActorTest {
             new JobEvent.CancelRequested(Jobs.ADA),
             new JobEvent.Ended(),
             new JobEvent.Resized(400),
+            new JobEvent.ItemRetried(1, RETRY),
             new JobEvent.Retried(Jobs.ADA, null, null)));
     Golden.verify(
         JobActor.EVENTS,
@@ -235,6 +273,7 @@ final class JobActorTest {
             new Baseline(Version.parse("1.0.0"), false, List.of(), Map.of("c:a on all", "1")),
             null));
     Golden.verify(JobActor.STATES, state);
+    Golden.verify(JobActor.STATES, state.after(new JobEvent.ItemRetried(1, RETRY)));
     Golden.verify(ItemPageActor.EVENTS, PAGE);
     Golden.verify(ItemPageActor.EVENTS, new ItemPage(PAGE.items(), "random"));
     RoundTrips.verify(
@@ -244,6 +283,7 @@ final class JobActorTest {
             new JobCommand.Submit(state.plan(), Jobs.ADA, to),
             new JobCommand.Cancel(Jobs.ADA, to),
             new JobCommand.Retry(Jobs.ADA, to),
+            new JobCommand.RetryItem(1, RETRY, to),
             new JobCommand.Describe(to),
             new JobCommand.Wake(),
             new JobCommand.Stop(),

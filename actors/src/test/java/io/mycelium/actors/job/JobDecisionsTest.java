@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
-import io.mycelium.actors.task.body.Work;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.exec.KilledMarker;
 import java.time.Instant;
@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class JobDecisionsTest {
+  private static final String STORED_BATCH =
+      "{\"request\":\"r\",\"timeLimitMs\":9,\"input\":\"Ag==\",\"items\":[{\"number\":1,\"input\":\"AQ==\"},{\"number\":2}]}";
+
   private static final Launch SUCCEEDED = new Launch(Launch.Status.SUCCEEDED, "");
 
   private static JobState after(JobState state, List<JobEvent> events) {
@@ -161,29 +163,32 @@ final class JobDecisionsTest {
 
   @Test
   void batch_keepsItsStoredForm() {
-    JobState job =
-        JobState.EMPTY.after(
-            new JobEvent.Submitted(
-                inBatches(Jobs.plan(9, 1), 5), new Submitter("ada", "ADMIN", "r"), Instant.EPOCH));
-    ItemPage.Item item =
-        new ItemPage.Item(
-            "a", new byte[] {1}, List.of(new TaskFile("in", 0, Digest.of(new byte[0]))));
+    Batch batch = Batch.of(STORED_BATCH.getBytes(UTF_8));
 
-    Work work =
-        BatchTasks.of(job, job.plan().template(), new TreeMap<>(Map.of(6, item)))
-            .orElseThrow()
-            .work();
-
-    assertThat(new JobName("j").batch(job.plan(), 6).value()).isEqualTo("job.j.6-9");
-    assertThat(work.files()).extracting(TaskFile::name).containsExactly("#7/in");
-    assertThat(new String(work.input(), UTF_8).replace("\"", ""))
-        .matches("\\{request:r,timeLimitMs:\\d+,input:[^,]*,items:\\[\\{number:7,input:AQ==}]}");
+    assertThat(new JobName("j").batch(inBatches(Jobs.plan(9, 1), 5), 6).value())
+        .isEqualTo("job.j.6-9");
+    assertThat(batch.items().stream().map(batch::inputOf))
+        .containsExactly(new byte[] {1}, new byte[] {2});
     assertThat(
-            Batch.json(
-                List.of(
-                    new Batch.Outcome(7, new byte[] {1}, null), new Batch.Outcome(8, null, "no"))))
-        .asString(UTF_8)
-        .isEqualTo("[{\"number\":7,\"result\":\"AQ==\"},{\"number\":8,\"failure\":\"no\"}]");
+            Batch.outcomes(
+                "[{\"number\":7,\"result\":\"AQ==\"},{\"number\":8,\"failure\":\"no\"}]"
+                    .getBytes(UTF_8)))
+        .usingRecursiveComparison()
+        .isEqualTo(
+            List.of(new Batch.Outcome(7, new byte[] {1}, null), new Batch.Outcome(8, null, "no")));
+  }
+
+  @Test
+  void jobWithBatches_isRepeatedByTheSameRequest_andANewOneOpensSingleItems() {
+    JobPlan asked = inBatches(Jobs.plan(99, 3), 5);
+    JobEvent.Submitted old = new JobEvent.Submitted(asked, Jobs.ADA, Instant.EPOCH);
+    JobEvent.Submitted grouped = new JobEvent.Submitted(asked.grouped(), Jobs.ADA, Instant.EPOCH);
+
+    assertThat(JobState.EMPTY.after(old).items().open()).hasSize(15);
+    assertThat(JobState.EMPTY.after(grouped).items().open()).hasSize(3);
+    assertThat(JobDecisions.submit(JobState.EMPTY.after(old), grouped).refusal()).isEmpty();
+    assertThat(JobDecisions.submit(JobState.EMPTY.after(grouped), old).refusal()).isEmpty();
+    assertThat(ItemPace.width(grouped.plan().template().work(), 1, true)).isEqualTo(10);
   }
 
   @Test
@@ -197,7 +202,7 @@ final class JobDecisionsTest {
     JobState job =
         JobState.EMPTY.after(
             new JobEvent.Submitted(inBatches(Jobs.plan(2, 1), 2), Jobs.ADA, Instant.EPOCH));
-    ItemPage.Item item = new ItemPage.Item("a", new byte[0], List.of());
+    NetworkTask template = job.plan().template();
     byte[] result =
         Batch.json(
             List.of(
@@ -207,8 +212,7 @@ final class JobDecisionsTest {
     TaskReply.Description batch =
         new TaskReply.Description(
             new JobName("j").batch(job.plan(), 0),
-            BatchTasks.of(job, job.plan().template(), new TreeMap<>(Map.of(0, item, 1, item)))
-                .orElseThrow(),
+            template.with(template.work().withInput(STORED_BATCH.getBytes(UTF_8))),
             TaskReply.Phase.SUCCEEDED,
             1,
             null,

@@ -70,6 +70,7 @@ public record NamedFiles(List<TaskFile> inputs, List<TaskFile> produced) {
           JobEvent.Resized _,
           JobEvent.CancelRequested _,
           JobEvent.Ended _,
+          JobEvent.ItemRetried _,
           JobEvent.Retried _ ->
           Optional.empty();
     };

@@ -141,10 +141,10 @@ public final class TaskOptionTable {
 
   static final TaskOption<Integer> BATCH =
       option("batch", new WholeNumber(1, Scheduling.MAX_BATCH), work -> work.options().batchSize())
-          .withFeature(Feature.OWN_SANDBOXES, size -> size == 1)
+          .withFeature(Feature.ITEM_GROUPS, size -> size == 1)
           .withFlag("--batch", "N")
           .withHelp(
-              "For a job of short programs: runs N items in one task. With 1, each item gets a sandbox of its own.",
+              "How many short items of a job are dispatched together (default: 64). With 1, each item gets a sandbox of its own.",
               "100")
           .withFact();
 
@@ -213,7 +213,7 @@ public final class TaskOptionTable {
         LOST_AFTER.read(options).orElse(null),
         null,
         ALLOW_KILLED.read(options).filter(on -> on).orElse(null),
-        BATCH.read(options).filter(items -> items == 1).map(_ -> true).orElse(null),
+        BATCH.read(options).filter(items -> items == 1).orElse(null),
         MEMORY.read(options).orElse(null));
   }
 

@@ -38,6 +38,8 @@ final class JobSentences {
           "Job %s went on with %d items at a time.".formatted(name, width);
       case JobEvent.CancelRequested _ -> "%s cancelled job %s.".formatted(who, name);
       case JobEvent.Ended() -> "Job %s ended: %s.".formatted(name, recorded.before().tally());
+      case JobEvent.ItemRetried(int item, _) ->
+          "%s retried task %s.".formatted(who, name.task(item));
       case JobEvent.Retried _ ->
           "%s retried the items of job %s that had not succeeded.".formatted(who, name);
     };

@@ -49,6 +49,7 @@ final class JobTrail extends Trail {
             steps,
             event ->
                 !(event instanceof JobEvent.ItemsEnded
+                    || event instanceof JobEvent.ItemRetried
                     || event instanceof JobEvent.Resized
                     || event instanceof JobEvent.Ended));
   }

@@ -161,7 +161,7 @@ final class ResultHistory implements Lineage.Observer {
     if (item > 0 && task.isErasable()) {
       throw new AuditException(
           Outcome.Reason.INVALID,
-          "the result of an erasable batch is encrypted, so it does not show whether %s has succeeded; attest a task that ran after the job, or run the job without --batch"
+          "the result of an erasable batch is encrypted, so it does not show whether %s has succeeded; attest a task that ran after the job, or run the job again"
               .formatted(task.nameOf(item)));
     }
   }

@@ -88,9 +88,9 @@ class TaskOptionTableTest {
     Work many = work(Map.of("batch", "2"));
 
     assertThat(one.options().batch()).isNull();
-    assertThat(one.options().unbatched().ownSandbox()).isTrue();
+    assertThat(one.options().unbatched().hasOwnSandbox()).isTrue();
     assertThat(TaskOptionTable.texts(one)).isEqualTo(Map.of("batch", "1"));
-    assertThat(TaskOptionTable.BATCH.feature(one)).contains(Feature.OWN_SANDBOXES);
+    assertThat(TaskOptionTable.BATCH.feature(one)).contains(Feature.ITEM_GROUPS);
     assertThat(TaskOptionTable.BATCH.feature(many)).isEmpty();
   }
 }

@@ -30,7 +30,7 @@ public final class StartupCacheCommand implements Callable<Integer> {
   private static final int CONTENT_BYTES = 16 << 20;
 
   /** Enough items that the JVM records profiles of the methods that run once for each. */
-  private static final int JOB_ITEMS = 1_000;
+  private static final int JOB_ITEMS = 600;
 
   private static final String PEER = "node-2";
 
@@ -107,10 +107,8 @@ public final class StartupCacheCommand implements Callable<Integer> {
     fleet.run("publish", program.toString());
     String node = "--option=node=" + TemporaryFleet.NODE;
     String outputs = "--output-dir=" + fleet.file("outputs");
-    String some = "--each=" + inputs + "/*[0-2].txt";
     String all = "--each=" + inputs + "/*";
-    fleet.run("run", "copy", "main", some, node, "--timeout=600", outputs);
-    fleet.run("run", "copy", "main", all, node, "--timeout=600", outputs + "-50", "--batch=50");
+    fleet.run("run", "copy", "main", all, node, "--timeout=600", outputs);
   }
 
   /** Runs two releases, so that the first node both downloads from its peer and uploads to it. */

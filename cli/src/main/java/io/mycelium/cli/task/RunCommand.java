@@ -215,11 +215,7 @@ public final class RunCommand extends FleetCommand {
       return report.started(submitted);
     }
     boolean limited = line().getParseResult().hasMatchedOption("--timeout");
-    int code = report.follow(submitted, limited ? limit : JobReport.NO_LIMIT, folder);
-    if (code == ExitCodes.DONE && !submitted.hasEnded() && !output.isForPrograms()) {
-      BatchHint.of(task, submitted, report.jobs()).ifPresent(this::note);
-    }
-    return code;
+    return report.follow(submitted, limited ? limit : JobReport.NO_LIMIT, folder);
   }
 
   private RunInput inputs(ApiClient client) {

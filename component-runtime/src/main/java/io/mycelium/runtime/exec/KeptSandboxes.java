@@ -59,13 +59,13 @@ final class KeptSandboxes {
   }
 
   /** Starts a shared sandbox, unless that has just failed on this machine. */
-  Optional<SharedSandbox> start(
-      ProgramSlot.Parts slot, AttemptSpec first, ProgramFolders folders, boolean isSupervised)
+  private Optional<SharedSandbox> start(
+      ProgramSlot.Parts slot, AttemptSpec first, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
     if (!mayTry()) {
       return Optional.empty();
     }
-    Optional<SharedSandbox> started = SharedSandbox.start(slot, first, folders, isSupervised);
+    Optional<SharedSandbox> started = SharedSandbox.start(slot, first, folders);
     if (started.isEmpty()) {
       synchronized (this) {
         nextTry = Deadline.after(MAX_AGE);
@@ -138,14 +138,14 @@ final class KeptSandboxes {
     AttemptProcess start(ProgramFolders folders)
         throws AttemptException, IOException, InterruptedException {
       if (sandbox == null && key != null && isShort(key)) {
-        sandbox = KeptSandboxes.this.start(slot, attempt, folders, true).orElse(null);
+        sandbox = KeptSandboxes.this.start(slot, attempt, folders).orElse(null);
         if (sandbox != null) {
           home = Files.createTempDirectory(attempt.folders().root().getParent(), ".sandbox-");
         }
       }
       return sandbox == null
           ? AttemptProcess.start(slot, attempt, folders, supervision)
-          : sandbox.run(slot, attempt, folders, supervision);
+          : sandbox.run(slot, attempt, folders, supervision.orElseThrow());
     }
 
     /** Keeps the sandbox if it is fit for another item. Nothing else may use its folders now. */

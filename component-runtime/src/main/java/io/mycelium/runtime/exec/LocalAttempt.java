@@ -22,8 +22,7 @@ public record LocalAttempt(TaskId task, long attempt, Path kept, Path fresh) {
   /** The {@code MYCELIUM_} variables, without those of the input and the settings. */
   public Map<String, String> variables(NodeId node, int milliCpus, long memoryBytes) {
     var claim = new AttemptSpec.Claim(milliCpus, memoryBytes, 0, "", "");
-    var options =
-        new AttemptSpec.Options(List.of(), false, false, false, false, "", claim, null, null);
+    var options = new AttemptSpec.Options(List.of(), false, false, false, "", claim, null, null);
     AttemptSpec spec =
         AttemptSpec.of(task, attempt, "", new byte[0], options).in(new AttemptFolders(fresh));
     return AttemptCommand.variables(spec, node, folders(), memoryBytes);

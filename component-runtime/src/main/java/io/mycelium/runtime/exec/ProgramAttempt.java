@@ -212,35 +212,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       if (killAtNanos != null) {
         return new TaskOutcome.Cancelled();
       }
-      AttemptSpec.Items batch = attempt.batch();
-      if (batch != null && !slot.spec().scratch() && SharedSandbox.suits(slot, attempt)) {
-        Optional<SharedSandbox> shared = slot.kept().start(slot, attempt, folders, false);
-        if (shared.isPresent()) {
-          return superviseBatch(batch, shared.get(), folders);
-        }
-      }
       return supervise(sandbox.start(folders), folders);
-    }
-  }
-
-  /** Runs items for as long as their sandbox can be used again; returns the outcome of the last. */
-  private TaskOutcome superviseBatch(
-      AttemptSpec.Items batch, SharedSandbox sandbox, ProgramFolders folders)
-      throws AttemptException, IOException, InterruptedException {
-    try {
-      for (AttemptSpec item = attempt; ; ) {
-        TaskOutcome ended = supervise(sandbox.run(slot, item, folders, Optional.empty()), folders);
-        Optional<AttemptSpec.Item> next =
-            killAtNanos == null && slot.state().overQuota() == null && sandbox.reset(folders)
-                ? batch.next(ended)
-                : Optional.empty();
-        if (next.isEmpty()) {
-          return ended;
-        }
-        item = attempt.forItem(next.get(), batch);
-      }
-    } finally {
-      left = sandbox.end();
     }
   }
 

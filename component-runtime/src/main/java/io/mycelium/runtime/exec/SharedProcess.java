@@ -18,13 +18,10 @@ import org.jspecify.annotations.Nullable;
  * from then on. Only the attempt's thread uses this.
  */
 final class SharedProcess implements ProgramProcess {
-  /** The longest that the log lines of a batch's item wait. */
-  private static final Duration YOUNG_IN_BATCH = Duration.ofSeconds(1);
-
   private final SharedSandbox sandbox;
   private final String command;
   private final ProgramProcess ordinary;
-  private final Deadline youth;
+  private final Deadline youth = Deadline.after(SupervisedProcess.YOUNG);
   private CompletableFuture<OptionalInt> reported = new CompletableFuture<>();
   private @Nullable AttemptOutput output;
 
@@ -38,9 +35,6 @@ final class SharedProcess implements ProgramProcess {
     this.sandbox = sandbox;
     this.command = command;
     this.ordinary = ordinary;
-    this.youth =
-        Deadline.after(
-            ordinary instanceof SupervisedProcess ? SupervisedProcess.YOUNG : YOUNG_IN_BATCH);
   }
 
   /** Whether it has ended and left the sandbox idle. */

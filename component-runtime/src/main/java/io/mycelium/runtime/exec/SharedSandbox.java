@@ -8,7 +8,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.confinement.Confinement;
-import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.confinement.ProcessUsage;
 import io.mycelium.runtime.supervisor.AttemptRecord;
@@ -73,8 +72,7 @@ final class SharedSandbox {
   /** The control group of the last item; null before the first. */
   private Confinement.@Nullable Held held;
 
-  private SharedSandbox(
-      ProgramSlot.Parts slot, AttemptSpec first, ProgramFolders folders, boolean isSupervised)
+  private SharedSandbox(ProgramSlot.Parts slot, AttemptSpec first, ProgramFolders folders)
       throws AttemptException, IOException {
     this.slot = slot;
     Path start = folders.secrets().resolve(START);
@@ -91,7 +89,7 @@ final class SharedSandbox {
               slot,
               first,
               folders,
-              new AttemptProcess.Launch(shell, start.resolve("commands"), isSupervised));
+              new AttemptProcess.Launch(shell, start.resolve("commands"), true));
       this.statuses = opened;
       this.process = spawned.limited().process();
       this.marks = spawned.marks();
@@ -115,10 +113,10 @@ final class SharedSandbox {
 
   /**
    * Starts one over the folders of its first item; empty if this machine can't keep items apart in
-   * it. Without a supervisor, the calling thread must live until it has {@linkplain #end ended}.
+   * it.
    */
   static Optional<SharedSandbox> start(
-      ProgramSlot.Parts slot, AttemptSpec first, ProgramFolders folders, boolean isSupervised)
+      ProgramSlot.Parts slot, AttemptSpec first, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
     Path start = Files.createDirectory(folders.secrets().resolve(START));
     SharedSandbox sandbox = null;
@@ -131,8 +129,8 @@ final class SharedSandbox {
               .directory(start.toFile())
               .start()
               .waitFor();
-      sandbox = new SharedSandbox(slot, first, folders, isSupervised);
-      sandbox.awaitShell(first, folders, isSupervised);
+      sandbox = new SharedSandbox(slot, first, folders);
+      sandbox.awaitShell(first, folders);
       return Optional.of(sandbox);
     } catch (IOException e) {
       LOG.debug("each item gets a sandbox of its own", e);
@@ -145,8 +143,7 @@ final class SharedSandbox {
     }
   }
 
-  private void awaitShell(AttemptSpec first, ProgramFolders folders, boolean isSupervised)
-      throws IOException {
+  private void awaitShell(AttemptSpec first, ProgramFolders folders) throws IOException {
     // This line ends the pause of the process. A supervisor waits for a second one.
     process.getOutputStream().write('\n');
     process.getOutputStream().flush();
@@ -155,9 +152,7 @@ final class SharedSandbox {
         .join()
         .orElseThrow(() -> new IOException("the shell of a shared sandbox has not started"));
     Optional<ProcessHandle> init =
-        isSupervised
-            ? Supervisor.of(ProcessId.of(process.pid())).flatMap(found -> found.init().handle())
-            : ProcessUsage.firstChild(process.toHandle());
+        Supervisor.of(ProcessId.of(process.pid())).flatMap(found -> found.init().handle());
     traces =
         new SandboxTraces(
             slot, init.orElseThrow(() -> new IOException("the shell has exited")), folders);
@@ -194,10 +189,7 @@ final class SharedSandbox {
 
   /** The process of an item, paused. The sandbox's folders must be at these paths. */
   AttemptProcess run(
-      ProgramSlot.Parts its,
-      AttemptSpec item,
-      ProgramFolders folders,
-      Optional<Supervision> supervision)
+      ProgramSlot.Parts its, AttemptSpec item, ProgramFolders folders, Supervision supervision)
       throws AttemptException, IOException {
     AttemptProcess.Line line = AttemptProcess.line(its, item, folders);
     line.logWarnings(item);
@@ -206,20 +198,13 @@ final class SharedSandbox {
     AttemptRecord.Marks own =
         new AttemptRecord.Marks(
             marks.mark(), AttemptProcess.newGroup(its), marks.stdout(), ProcessUsage.ownMs(init));
-    Confinement.Held group = held;
-    // A move takes milliseconds, and the items of a batch report no usage.
-    if (group == null || supervision.isPresent()) {
-      Confinement.Held before = group;
-      group = AttemptProcess.hold(its, own.group(), init.pid(), 0);
-      held = group;
-      if (before != null) {
-        before.close();
-      }
+    Confinement.Held before = held;
+    Confinement.Held group = AttemptProcess.hold(its, own.group(), init.pid(), 0);
+    held = group;
+    if (before != null) {
+      before.close();
     }
-    ProgramProcess ordinary =
-        supervision.isPresent()
-            ? new SupervisedProcess(supervision.get(), own, process)
-            : new ProgramProcess.Child(its, new LimitedProcess(process, group));
+    ProgramProcess ordinary = new SupervisedProcess(supervision, own, process);
     SharedProcess shared = new SharedProcess(this, command, ordinary);
     last = shared;
     return new AttemptProcess(its, shared, group, AttemptProcess.linger(its, item), own);

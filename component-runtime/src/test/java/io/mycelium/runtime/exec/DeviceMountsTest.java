@@ -146,11 +146,10 @@ final class DeviceMountsTest {
   }
 
   @Test
-  void itemOfABatch_withADevice_hasASandboxOfItsOwn() throws IOException {
+  void shortItem_withADevice_hasASandboxOfItsOwn() throws IOException {
     Path link = Files.createSymbolicLink(folder.resolve("serial"), machine.resolve("gpu0"));
     node = node(PATH, link);
-    node.items.add("second");
+    node.shareSandboxes();
     assertThat(node.run("test -c %s && echo $$".formatted(link)).text()).isEqualTo("2\n");
-    assertThat(node.items).containsExactly("second");
   }
 }

@@ -191,14 +191,14 @@ abstract class ProgramContract {
   }
 
   @Test
-  void secret_isMaskedInTheLog_ofAReplicaAndOfEachItemOfABatch() throws IOException {
+  void secret_isMaskedInTheLog_ofAReplicaAndOfAnItem() throws IOException {
     node.secrets.put("token", "made-up");
-    node.items.add("second");
-    ProgramFixture.Attempt batch = node.run("cat $MYCELIUM_SECRETS/token >&2; printf done");
-    assertThat(batch.text()).isEqualTo("done");
-    assertThat(batch.log()).containsOnly("***");
+    node.shareSandboxes();
+    ProgramFixture.Attempt item = node.run("cat $MYCELIUM_SECRETS/token >&2; printf done");
+    assertThat(item.text()).isEqualTo("done");
+    assertThat(item.log()).containsOnly("***");
 
-    node.items.clear();
+    node.job = "";
     node.standing = true;
     ProgramFixture.Attempt replica =
         node.run("cat $MYCELIUM_SECRETS/token >&2; cat $MYCELIUM_SECRETS/token");
@@ -219,7 +219,7 @@ abstract class ProgramContract {
     assertThat(large.text()).startsWith("failed: [invalid-result]");
     assertThat(large.folders().outputs().toFile().list()).containsExactly("work");
 
-    node.items.add("second");
+    node.shareSandboxes();
     assertThat(node.run(print).text()).startsWith("failed: [invalid-result]");
   }
 

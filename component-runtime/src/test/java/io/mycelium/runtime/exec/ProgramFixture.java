@@ -46,10 +46,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,9 +94,6 @@ final class ProgramFixture implements AutoCloseable {
 
   private Duration continuation = Duration.ZERO;
   @Nullable Duration lostAfter;
-
-  /** The inputs of the further items of a batch. */
-  final Queue<String> items = new ConcurrentLinkedQueue<>();
 
   Consumer<String> alsoLog = _ -> {};
   private final NodeId node;
@@ -370,7 +365,7 @@ final class ProgramFixture implements AutoCloseable {
             "run",
             input.getBytes(StandardCharsets.UTF_8),
             new AttemptSpec.Options(
-                List.of(), false, !job.isEmpty(), false, standing, resident, claim, null, terms),
+                List.of(), !job.isEmpty(), false, standing, resident, claim, null, terms),
             listener,
             folders,
             0,
@@ -378,17 +373,11 @@ final class ProgramFixture implements AutoCloseable {
             null,
             pause == null
                 ? null
-                : new Adoptable(root.resolve("fleet/leases"), pause, pause, 0, log::size),
-            items.isEmpty() ? null : _ -> nextItem());
+                : new Adoptable(root.resolve("fleet/leases"), pause, pause, 0, log::size));
     if (provedShort) {
       ((ProgramSlot) slot).kept().endedShort(new KeptSandboxes.Key(submitter, job, "run", 0), null);
     }
     return new Attempt(slot.run(attempt), folders, log, progress, usedState);
-  }
-
-  private Optional<AttemptSpec.Item> nextItem() {
-    return Optional.ofNullable(items.poll())
-        .map(item -> new AttemptSpec.Item(new TaskId(task), item.getBytes(StandardCharsets.UTF_8)));
   }
 
   NodeId node() {

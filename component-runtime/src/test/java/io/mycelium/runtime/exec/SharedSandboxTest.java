@@ -92,19 +92,6 @@ final class SharedSandboxTest {
 
   @ParameterizedTest
   @MethodSource("traces")
-  void itemOfABatch_seesNoTraceOfTheOneBefore(String trace) throws IOException {
-    String alone = run(LOOK);
-
-    node.items.add(LOOK);
-    String last = run("exec 2>&1; " + trace);
-
-    // Like the node, this runs an item that the sandbox has not taken in a new one.
-    assertThat(last).doesNotStartWith("failed");
-    assertThat(node.items.poll() == null ? last : run(LOOK)).isEqualTo(alone);
-  }
-
-  @ParameterizedTest
-  @MethodSource("traces")
   void itemOfAJob_seesNoTraceOfTheOneBefore(String trace) throws IOException {
     String alone = run(LOOK);
     node.shareSandboxes();
@@ -116,17 +103,17 @@ final class SharedSandboxTest {
 
   @Test
   void item_reachesNeitherThePipesNorTheMemoryOfProcessOne() throws IOException {
-    node.items.add(
-        """
-        for way in /proc/1/fd/0 /proc/1/fd/4 /proc/1/mem /proc/1/environ /proc/self/fd/4; do
-          if (true <$way) || (true >>$way); then echo $way; fi
-        done 2>/dev/null; ls -A $MYCELIUM_SECRETS""");
+    node.shareSandboxes();
 
-    // A sandbox also ends early if the kernel deletes the keys of an earlier test.
-    String second =
-        await().atMost(ProgramFixture.SOON).until(() -> run("true"), _ -> node.items.isEmpty());
+    String seen =
+        run(
+            """
+            for way in /proc/1/fd/0 /proc/1/fd/4 /proc/1/mem /proc/1/environ /proc/self/fd/4; do
+              if (true <$way) || (true >>$way); then echo $way; fi
+            done 2>/dev/null; ls -A $MYCELIUM_SECRETS""");
 
-    assertThat(second).isEqualTo(".input\n.settings.json\n");
+    // Only an item in a shared sandbox has its input among the secrets.
+    assertThat(seen).isEqualTo(".input\n.settings.json\n");
   }
 
   @Test
@@ -267,11 +254,9 @@ final class SharedSandboxTest {
             ProgramSettings.Mode.REQUIRED,
             bin.toString(),
             Confinement.none(""))) {
-      other.items.add("second");
+      other.shareSandboxes();
       assertThat(other.run("echo $$; ls -A $MYCELIUM_SECRETS").text())
           .isEqualTo("2\n.settings.json\n");
-      assertThat(other.items.poll()).isEqualTo("second");
-      other.shareSandboxes();
       assertThat(other.run("echo $$").text()).isEqualTo("2\n");
     }
   }

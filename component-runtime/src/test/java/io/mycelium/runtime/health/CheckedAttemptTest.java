@@ -112,7 +112,7 @@ final class CheckedAttemptTest {
     var terms = new AttemptSpec.Adoption(true, Duration.ZERO, null);
     var adopted =
         new AttemptSpec.Options(
-            List.of(), false, false, false, true, "", AttemptSpec.Claim.NONE, null, terms);
+            List.of(), false, false, true, "", AttemptSpec.Claim.NONE, null, terms);
 
     HealthProbe probe =
         new HealthProbe(

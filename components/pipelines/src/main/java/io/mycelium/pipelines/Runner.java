@@ -369,6 +369,7 @@ final class Runner {
       for (StepRun step : steps.values()) {
         for (Steps.Item item :
             Objects.requireNonNullElse(step.open.remove(status.task()), List.<Steps.Item>of())) {
+          step.shortWidth = status.parallel();
           if (own && step.lacksStdout(status)) {
             step.mark(item.name(), status.task(), "ran");
             step.waiting.addFirst(item);

@@ -68,6 +68,9 @@ final class StepRun {
   /** How many items beyond its room the next call asks for, since they may have run already. */
   int lookAhead;
 
+  /** The fewest open tasks, as {@link Steps.Status#parallel} has last said. */
+  int shortWidth;
+
   /** Whether it has reused a task of another run. */
   boolean foundEarlierWork;
 
@@ -164,7 +167,8 @@ final class StepRun {
 
   /** How many further tasks may be open. */
   int room() {
-    return (step.parallel() == 0 ? resolved.parallel() : step.parallel()) - open.size();
+    return (step.parallel() == 0 ? Math.max(resolved.parallel(), shortWidth) : step.parallel())
+        - open.size();
   }
 
   /** Whether it has items to start, now or once it has room. */

@@ -66,7 +66,7 @@ final class AttestEndToEnd {
     assertAll(
         this::pipelineWithReuse,
         this::largeResult,
-        this::itemOfABatch,
+        this::itemOfAJob,
         this::limitedTokens,
         this::erasure,
         this::sealingAndNewKeys);
@@ -106,7 +106,7 @@ final class AttestEndToEnd {
     assertThat(cosign(0, "large.proof", "large/large")).contains("Verified OK");
   }
 
-  private void itemOfABatch() throws IOException {
+  private void itemOfAJob() throws IOException {
     write("notes/mine", "my note");
     write("notes/foreign", "a note of somebody else");
     done("run books upper --each WORK/notes/* --batch 2 --job notes --output-dir WORK/upper");

@@ -134,7 +134,7 @@ final class ErasureEndToEnd {
 
   @Test
   @Order(3)
-  void jobs_withBatchesReuseManyItemsOrACancel_leaveNothing() throws IOException {
+  void jobs_withGroupsReuseManyItemsOrACancel_leaveNothing() throws IOException {
     write(
         "many",
         IntStream.range(0, 6).mapToObj(n -> MARKER + n + "\n").collect(Collectors.joining()));
@@ -144,10 +144,9 @@ final class ErasureEndToEnd {
     done("run people write --after-job batched --id merge --output-dir WORK/merged");
     assertThat(work.resolve("merged/out")).content().contains("Lovelace5");
     assertThat(done("audit why file WORK/merged/out --all")).contains("job batched");
-    assertThat(refused("task erase job.batched.3")).contains("task erase job.batched.3-4");
-    done("task erase job.batched.3-4");
+    done("task erase job.batched.3");
     assertThat(done("describe task job.batched.3")).contains("erased");
-    assertThat(done("describe task job.batched.5")).contains("Lovelace4");
+    assertThat(done("describe task job.batched.4")).contains("Lovelace3");
     done("task erase merge");
     done("job erase batched");
 
@@ -283,7 +282,7 @@ final class ErasureEndToEnd {
     }
 
     assertThat(done("audit verify")).startsWith("intact");
-    assertThat(inJournal(CONTROL)).contains("snapshot of Schedule|plain", "Task|job.plain.1-1");
+    assertThat(inJournal(CONTROL)).contains("snapshot of Schedule|plain", "Task|job.plain.1");
     assertThat(List.of(has(export, CONTROL), has(export, MARKER))).containsExactly(true, false);
     assertThat(inFiles("job.lines.1"))
         .filteredOn(file -> file.startsWith(node))

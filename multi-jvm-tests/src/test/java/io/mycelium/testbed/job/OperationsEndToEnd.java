@@ -61,7 +61,7 @@ final class OperationsEndToEnd {
   }
 
   @Test
-  void itemsOfABatch_getTheirShare_andEachAScratchFolderOfItsOwn() throws IOException {
+  void itemsOfAJob_getTheirShare_andEachAScratchFolderOfItsOwn() throws IOException {
     publish("batched", 16, "");
     write("in.txt", "text");
     write("lines", "1\n2\n3\n");

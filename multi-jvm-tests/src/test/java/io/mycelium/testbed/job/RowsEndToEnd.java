@@ -42,7 +42,7 @@ final class RowsEndToEnd {
   }
 
   @Test
-  void cells_stayText_aloneAndInBatches() throws IOException {
+  void cells_stayText_aloneAndInGroups() throws IOException {
     String note = "'; exit 1; ' $(exit 1) `x` \\\n$MYCELIUM_TASK";
     write(
         "sheets/text.csv",

@@ -68,7 +68,7 @@ final class ReproduceEndToEnd {
   }
 
   @Test
-  void itemOfABatch_runsTheSameHere() throws Exception {
+  void itemOfAJob_runsTheSameHere() throws Exception {
     verbs.done(words("run app main --each WORK/*.dat --job items --batch 2 --output-dir WORK/all"));
     String item = "job.items.1";
     verbs.done(words("task output %s --output-dir WORK/item-node".formatted(item)));

@@ -106,14 +106,6 @@ public final class AttemptStore {
       if (new StdoutFile(folder.toPath()).sizeBytes() > 0 || LogSpool.isIn(folder.toPath())) {
         logs.complete(folder.getName(), log -> logOutput(folder.toPath(), log));
       }
-      for (File item :
-          Objects.requireNonNullElse(
-              folder.listFiles((_, name) -> name.startsWith(BatchAttempt.FOLDER)), new File[0])) {
-        StdoutFile ofItem = new StdoutFile(item.toPath());
-        if (ofItem.sizeBytes() > 0) {
-          logs.complete(folder.getName(), log -> StdoutExcerpt.log(ofItem, false, log));
-        }
-      }
       delete(folder.toPath());
     }
     if (kept.isEmpty()) {
@@ -180,7 +172,7 @@ public final class AttemptStore {
           text -> steps.progress(0, text));
     }
     if (inputs.size() > 1) {
-      prefetch(inputs);
+      files.prefetch(TaskFile.contents(inputs));
     }
     for (int i = 0; i < inputs.size(); i++) {
       TaskFile input = inputs.get(i);
@@ -190,11 +182,6 @@ public final class AttemptStore {
           step, bytes -> place(input, folders, link, bytes), text -> steps.progress(0, text));
     }
     steps.progress(0, "");
-  }
-
-  /** Brings the small files among the inputs to this node in groups, as far as that works. */
-  void prefetch(List<TaskFile> inputs) {
-    files.prefetch(TaskFile.contents(inputs));
   }
 
   private List<TaskFile> expand(

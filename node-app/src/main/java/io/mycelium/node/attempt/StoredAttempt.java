@@ -74,7 +74,7 @@ final class StoredAttempt implements RunningTask {
   private final Runnable releaseClaims;
   private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
 
-  /** The attempt in its slot, or its batch; null until the inputs are staged. */
+  /** The attempt in its slot; null until the inputs are staged. */
   private volatile @Nullable RunningTask running;
 
   private boolean cancelled;
@@ -92,11 +92,7 @@ final class StoredAttempt implements RunningTask {
     this.spec = spec;
     this.holder = new LeaseHolder(spec.task(), spec.attempt());
     this.inputs = inputs;
-    // A batch stages the files of each item by itself.
-    this.files =
-        inputs == Inputs.NAMED || spec.options().isBatch()
-            ? List.of()
-            : ListedFiles.files(spec.options().files());
+    this.files = inputs == Inputs.NAMED ? List.of() : ListedFiles.files(spec.options().files());
     this.store = store;
     this.log = log;
     this.adoption = adoption;
@@ -160,17 +156,6 @@ final class StoredAttempt implements RunningTask {
       return RunningTask.ended(AttemptResult.CANCELLED);
     }
     AttemptSpec staged = spec.in(folders).reportingTo(this::logOrForward);
-    if (inputs != Inputs.NAMED && spec.options().isBatch()) {
-      BatchAttempt batch = new BatchAttempt(staged, store, log, inputs == Inputs.LINKED);
-      var _ =
-          CompletableFuture.runAsync(() -> batch.run(slot), OWN_THREAD)
-              .exceptionally(
-                  wrapped -> {
-                    batch.result().complete(broken("run the batch", wrapped));
-                    return null;
-                  });
-      return batch;
-    }
     return slot.run(adoption == null ? staged : staged.adoptableBy(adoption.adoptable()));
   }
 
@@ -322,8 +307,7 @@ final class StoredAttempt implements RunningTask {
       outputs.addAll(AttemptStore.namedIn(folders));
       return;
     }
-    SortedMap<String, Path> found =
-        running instanceof BatchAttempt batch ? batch.outputs() : AttemptStore.outputsIn(folders);
+    SortedMap<String, Path> found = AttemptStore.outputsIn(folders);
     BooleanSupplier mayMove = () -> running().map(RunningTask::hasClosedOutputs).orElse(false);
     boolean hasSucceeded = end.outcome() instanceof TaskOutcome.Succeeded;
     boolean joinsGroup =
@@ -337,12 +321,12 @@ final class StoredAttempt implements RunningTask {
   }
 
   /** Whether a failed program has printed something, and has not filled the disk with that. */
-  static boolean isKept(StdoutFile stdout, String reason) {
+  private static boolean isKept(StdoutFile stdout, String reason) {
     return stdout.sizeBytes() > 0 && !FailureCode.markOf(reason).equals(Optional.of("disk-limit"));
   }
 
   /** Adds a standard output that lines of a log can't hold. */
-  static boolean addToOutputs(StdoutFile stdout, String reason) {
+  private static boolean addToOutputs(StdoutFile stdout, String reason) {
     if (!isKept(stdout, reason)) {
       return false;
     }
@@ -371,7 +355,7 @@ final class StoredAttempt implements RunningTask {
   }
 
   /** The outcome of an attempt whose outputs can't be stored. */
-  static TaskOutcome failedBy(TaskOutcome how, RuntimeException failure) {
+  private static TaskOutcome failedBy(TaskOutcome how, RuntimeException failure) {
     if (how instanceof TaskOutcome.Failed(String reason)) {
       return new TaskOutcome.Failed(
           reason + "; its outputs are not stored: " + failure.getMessage());

@@ -25,8 +25,8 @@ function taskActions({ task, state, content }, owners) {
       question: `Cancel task ${task}?`, effect: 'Its attempt is stopped, and no other one follows.',
     });
   }
-  // The task of a job, a service or a resident runs again only through its owner.
-  const isOwned = ['jobs', 'services', 'residents'].includes(owners?.[0]?.kind);
+  // The task of a service or a resident runs again only through its owner.
+  const isOwned = ['services', 'residents'].includes(owners?.[0]?.kind);
   return state !== 'succeeded' && content !== 'erased' && owners && !isOwned && action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
 }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.job.Batch;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileFolder;
@@ -16,8 +15,6 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.RunningTask;
-import io.mycelium.runtime.TaskOutcome;
-import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -90,9 +86,9 @@ class DamagedInputTest {
     return attempt.folders().inputs().resolve("in");
   }
 
-  private Heard start(String task, byte[] input, TaskFile file, SlotTasks slot) {
+  private Heard start(String task, TaskFile file, SlotTasks slot) {
     LeaseHolder holder = new LeaseHolder(new TaskId(task), attempts.incrementAndGet());
-    AttemptSpec spec = Heard.spec(holder, input, List.of(file), false);
+    AttemptSpec spec = Heard.spec(holder, List.of(file), false);
     Heard heard = new Heard(spec, StoredAttempt.Inputs.LINKED, store, logs.open(holder), slot);
     var _ = heard.end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     Awaitility.await()
@@ -109,30 +105,7 @@ class DamagedInputTest {
           program.accept(inputOf(attempt));
           return RunningTask.ended(AttemptResult.succeeded(new byte[0]));
         };
-    return start("t", new byte[0], file, slot).end.join();
-  }
-
-  /** Runs three items in one folder, and damages the input while the second one runs. */
-  private Heard runBatch(TaskFile file) {
-    List<Batch.Member> items =
-        List.of(new Batch.Member(1, null), new Batch.Member(2, null), new Batch.Member(3, null));
-    SlotTasks slot =
-        attempt -> {
-          TaskOutcome success = new TaskOutcome.Succeeded(new byte[0]);
-          int item = 0;
-          do {
-            try {
-              Files.writeString(new StdoutFile(attempt.folders().root()).path(), "");
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-            if (++item == 2) {
-              damage(inputOf(attempt));
-            }
-          } while (Objects.requireNonNull(attempt.batch()).next(success).isPresent());
-          return RunningTask.ended(AttemptResult.succeeded(new byte[0]));
-        };
-    return start("job.j.1-3", Batch.json(new Batch("", 60_000, new byte[0], items)), file, slot);
+    return start("t", file, slot).end.join();
   }
 
   @Test
@@ -236,26 +209,11 @@ class DamagedInputTest {
 
     for (int i = 0; i < 10; i++) {
       assertThat(run(file, _ -> {})).isEqualTo("succeeded");
-      assertThat(start("t", new byte[0], file, failing).end).isCompletedWithValue("exit 1");
+      assertThat(start("t", file, failing).end).isCompletedWithValue("exit 1");
     }
     assertThat(checksums).doesNotExist();
 
     assertThat(run(file, _ -> now = now.plusSeconds(31))).isEqualTo("succeeded");
     assertThat(checksums).exists();
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {SMALL, LARGE})
-  void batch_whoseSharedInputIsDamaged_reportsNoItem(int sizeBytes) throws IOException {
-    assertThat(runBatch(stored("in", sizeBytes)).end.join()).startsWith(DISCARDED);
-  }
-
-  @Test
-  void batch_leavesAnItemWithADamagedInput_toATaskOfItsOwn() throws IOException {
-    Heard heard = runBatch(stored("#2/in", SMALL));
-
-    assertThat(Batch.outcomes(((TaskOutcome.Succeeded) heard.result().outcome()).result()))
-        .extracting(Batch.Outcome::number)
-        .containsExactly(1);
   }
 }

@@ -30,12 +30,10 @@ final class Heard {
     attempt.start(slot, CompletableFuture.completedFuture(null));
   }
 
-  static AttemptSpec spec(
-      LeaseHolder holder, byte[] batch, List<TaskFile> files, boolean erasable) {
+  static AttemptSpec spec(LeaseHolder holder, List<TaskFile> files, boolean erasable) {
     var options =
         new AttemptSpec.Options(
             ListedFiles.entries(files),
-            batch.length > 0,
             false,
             erasable,
             false,
@@ -43,7 +41,7 @@ final class Heard {
             AttemptSpec.Claim.NONE,
             null,
             null);
-    return AttemptSpec.of(holder.task(), holder.attempt(), "op", batch, options);
+    return AttemptSpec.of(holder.task(), holder.attempt(), "op", new byte[0], options);
   }
 
   private static String text(TaskOutcome outcome) {

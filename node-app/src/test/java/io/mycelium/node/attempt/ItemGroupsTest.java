@@ -54,8 +54,7 @@ final class ItemGroupsTest {
 
     Item(String job, int number) {
       var claim = new AttemptSpec.Claim(0, 0, 0, "ada", job);
-      var options =
-          new AttemptSpec.Options(List.of(), false, true, false, false, "", claim, null, null);
+      var options = new AttemptSpec.Options(List.of(), true, false, false, "", claim, null, null);
       spec = AttemptSpec.of(new TaskId(job + number), 1, "op", new byte[0], options);
       groups.follow(spec, this);
     }

@@ -82,7 +82,7 @@ class StoredAttemptTest {
           program = spec.listener();
           return RunningTask.of(ran, () -> {});
         };
-    AttemptSpec spec = Heard.spec(ATTEMPT, new byte[0], inputs, erasable);
+    AttemptSpec spec = Heard.spec(ATTEMPT, inputs, erasable);
     runner = new Heard(spec, StoredAttempt.Inputs.COPIED, store(), logs.open(ATTEMPT), slot);
   }
 
@@ -200,7 +200,7 @@ class StoredAttemptTest {
         };
     Class<?>[] type = {AttemptLogs.Log.class};
     var log = (AttemptLogs.Log) Proxy.newProxyInstance(type[0].getClassLoader(), type, breaking);
-    AttemptSpec spec = Heard.spec(ATTEMPT, new byte[0], List.of(), false);
+    AttemptSpec spec = Heard.spec(ATTEMPT, List.of(), false);
     SlotTasks slot = _ -> RunningTask.of(ran, () -> {});
     runner = new Heard(spec, StoredAttempt.Inputs.COPIED, store(), log, slot);
     Files.writeString(new AttemptFolders(folder).outputs().resolve("out"), "text");

@@ -23,14 +23,18 @@ final class RunnerMessages {
   /**
    * The attempt that a task has ordered.
    *
-   * @throws IllegalArgumentException if its input is too large
+   * @throws IllegalArgumentException if its input is too large, or it is a batch
    */
   static AttemptSpec specOf(RunnerCommand.Start start) {
+    if (start.batch()) {
+      // COMPAT(0.6): the job of a failed batch gives each item a task.
+      throw new IllegalArgumentException(
+          "since version 0.5.0, its items run in tasks of their own");
+    }
     LeaseHolder holder = start.lease().holder();
     AttemptSpec.Options options =
         new AttemptSpec.Options(
             ListedFiles.entries(start.files()),
-            start.batch(),
             start.sharesSandbox(),
             start.erasable(),
             start.standing(),
@@ -85,7 +89,7 @@ final class RunnerMessages {
     AdoptionTerms terms = start.adoption();
     if (terms == null) {
       boolean outlivesLease = start.offlineMs() > 0 || start.continueMs() > 0;
-      return start.batch() || outlivesLease ? null : AttemptSpec.Adoption.NEVER;
+      return outlivesLease ? null : AttemptSpec.Adoption.NEVER;
     }
     return new AttemptSpec.Adoption(
         terms.resume() != null, Duration.ofMillis(start.continueMs()), terms.lostAfter());

@@ -28,14 +28,15 @@ import org.jspecify.annotations.Nullable;
  * @param after the predecessors, which must succeed first; sorted, each once
  * @param milliCpus the thousandths of processors that an attempt reserves on its node
  * @param where the {@link Labels} that the node must have
- * @param batch in the template of a job, how many items share a task; a task that has it is such a
- *     batch; null for none
+ * @param batch the size of groups in a request or a schedule. A stored job that has it is from
+ *     0.4.0 or earlier, where that many items shared a task, and so is a task that has it
  * @param afterJob the job that must succeed first; null for none
  * @param reuse true in a request or a job's template whose tasks are steps; else null
  * @param lostAfter how long the fleet waits for a paused attempt; null for the fleet's setting
  * @param baseline set by a job or a run, not by a user; null if each attempt takes what is current
  * @param allowKilled true if it succeeds although leftover processes were killed; else null
- * @param ownSandbox true after a batch size of 1, with which no item shares a sandbox; else null
+ * @param groupSize how many short items of a job travel together; with 1, no item shares a sandbox.
+ *     Null for the default
  * @param memoryBytes the memory of each attempt of a program; null for what its release declares
  */
 public record Scheduling(
@@ -51,7 +52,7 @@ public record Scheduling(
     @Added @Nullable Duration lostAfter,
     @Added @Nullable Baseline baseline,
     @Added @Nullable Boolean allowKilled,
-    @Added @Nullable Boolean ownSandbox,
+    @Added @Nullable Integer groupSize,
     @Added @Nullable Long memoryBytes) {
   /** The highest priority; its negative is the lowest. */
   public static final int MAX_PRIORITY = 100;
@@ -59,7 +60,7 @@ public record Scheduling(
   /** The most predecessors. */
   public static final int MAX_AFTER = 100;
 
-  /** The most items of a batch. */
+  /** The most items of a group. */
   public static final int MAX_BATCH = 500;
 
   /** No option is set. */
@@ -111,12 +112,27 @@ public record Scheduling(
 
   /** The value of the option batch; null if it is not set. */
   public @Nullable Integer batchSize() {
-    return ownSandbox == null ? batch : Integer.valueOf(1);
+    return groupSize == null ? batch : groupSize;
   }
 
   /** The options of an item's own task. */
   public Scheduling unbatched() {
-    return withBatch(null).changed(draft -> draft.reuse = null);
+    return changed(
+        draft -> {
+          draft.batch = null;
+          draft.groupSize = hasOwnSandbox() ? groupSize : null;
+          draft.reuse = null;
+        });
+  }
+
+  /** The options of a job in which each item is a task. */
+  public Scheduling grouped() {
+    return withBatch(null).changed(draft -> draft.groupSize = batchSize());
+  }
+
+  /** Whether an item with these options shares no sandbox with others. */
+  public boolean hasOwnSandbox() {
+    return Objects.equals(groupSize, 1);
   }
 
   /** The same options with another size of batches, or with none. */
@@ -127,11 +143,6 @@ public record Scheduling(
   /** The same options with another job to wait for, or with none. */
   public Scheduling withAfterJob(@Nullable String job) {
     return changed(draft -> draft.afterJob = job);
-  }
-
-  /** The same options for a task that is not repeated after a failure. */
-  public Scheduling withoutRetries() {
-    return changed(draft -> draft.retries = 0);
   }
 
   Scheduling with(@Nullable Baseline other) {
@@ -157,7 +168,7 @@ public record Scheduling(
     Draft draft = new Draft();
     change.accept(draft);
     return new Scheduling(
-        draft.retries,
+        retries,
         priority,
         draft.at,
         draft.after,
@@ -169,16 +180,16 @@ public record Scheduling(
         lostAfter,
         draft.baseline,
         allowKilled,
-        ownSandbox,
+        draft.groupSize,
         memoryBytes);
   }
 
   /** The options that a copy may change. */
   private final class Draft {
-    int retries = retries();
     @Nullable Instant at = at();
     List<TaskId> after = after();
     @Nullable Integer batch = batch();
+    @Nullable Integer groupSize = groupSize();
     @Nullable String afterJob = afterJob();
     @Nullable Boolean reuse = reuse();
     @Nullable Baseline baseline = baseline();

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Holds back the items of one job whose input files are still being uploaded. Blocks. */
@@ -45,8 +44,8 @@ public final class ArrivingFiles {
     this.clock = clock;
   }
 
-  /** Waits briefly for the files of these items; returns a delayed launch if one is missing. */
-  public Optional<Launch> await(JobState job, Set<Integer> items) {
+  /** Waits briefly for the files of an item; returns a delayed launch if one is missing. */
+  public Optional<Launch> await(JobState job, int item) {
     Instant until = job.plan().uploadUntil();
     // A retried job need not wait, because the retry has checked that all files exist.
     if (until == null
@@ -56,16 +55,14 @@ public final class ArrivingFiles {
       return Optional.empty();
     }
     Deadline end = Deadline.after(WAIT);
-    for (int item : items) {
-      while (!hasArrived(job.plan(), item)) {
-        if (end.isOver()) {
-          return Optional.of(
-              Launch.delayed(
-                  "item %d waits for its upload; if that was stopped, repeat the command with --job %s"
-                      .formatted(item + 1, name)));
-        }
-        Deadline.pauseUnlessInterrupted(LOOK_EVERY);
+    while (!hasArrived(job.plan(), item)) {
+      if (end.isOver()) {
+        return Optional.of(
+            Launch.delayed(
+                "item %d waits for its upload; if that was stopped, repeat the command with --job %s"
+                    .formatted(item + 1, name)));
       }
+      Deadline.pauseUnlessInterrupted(LOOK_EVERY);
     }
     return Optional.empty();
   }

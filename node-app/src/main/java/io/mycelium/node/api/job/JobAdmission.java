@@ -87,18 +87,6 @@ public record JobAdmission(
     }
   }
 
-  /** Whether the policy allows a task; throws if it can't be asked. */
-  boolean allows(TaskId task, NetworkTask body, Submitter by) {
-    Optional<Outcome> refusal = policy.refusal(task, body, principal(by));
-    refusal
-        .filter(
-            outcome ->
-                outcome instanceof Outcome.Refused refused
-                    && refused.reason() != Outcome.Reason.FORBIDDEN)
-        .ifPresent(Outcome::orThrow);
-    return refusal.isEmpty();
-  }
-
   void requireAllowed(TaskId task, NetworkTask body, Submitter by) {
     policy.refusal(task, body, principal(by)).ifPresent(Outcome::orThrow);
   }

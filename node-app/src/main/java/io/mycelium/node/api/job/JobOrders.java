@@ -60,7 +60,6 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
       return submitAgain(name, asked, stored, by);
     }
     plans.requireWebhook(asked);
-    requireFreeIds(name, asked);
     jobs.requireRoom();
     boolean isUploading = Boolean.TRUE.equals(job.uploading());
     JobPlan plan =
@@ -70,6 +69,7 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
                 isUploading
                     ? InstantSource.system().instant().plus(ArrivingFiles.UPLOAD_LIMIT)
                     : null);
+    requireFreeIds(name, plan);
     JobPlan kept = plans.stored(PlanKeys.owner(name), plan, null);
     JobReply reply =
         jobs.asking()

@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Decides what the launch of an item, a batch or a run asks of its task, and what the replies mean.
- * It sends nothing: {@link Launches} carries the steps out, and so does the simulation. The
- * functions that it is given refuse with an {@link ApiException}.
+ * Decides what the launch of an item or a run asks of its task, and what the replies mean. It sends
+ * nothing: {@link Launches} carries the steps out, and so does the simulation. The functions that
+ * it is given refuse with an {@link ApiException}.
  *
  * @param isReleased whether this node knows a release of the components that a task names
  */
@@ -46,10 +46,21 @@ public record LaunchRules(Predicate<NetworkTask> isReleased) {
    */
   public Step item(
       TaskId task, JobState job, Supplier<NetworkTask> body, Supplier<NetworkTask> admitted) {
+    Optional<Cause> retry =
+        TaskOrigin.claimedBy(task.value(), TaskOrigin.Item.class)
+            .flatMap(item -> job.retryOf(item.first()));
     if (job.cancelledBy() != null) {
-      return withdrawItem(task, job, body);
+      return withdrawItem(task, job, retry.orElse(cause(job)), body);
     }
     try {
+      if (retry.isPresent()) {
+        // The request has admitted it, in the name of its own user.
+        NetworkTask same = body.get();
+        return new Ask(
+            task,
+            replyTo -> new TaskCommand.Retry(retry.get(), replyTo),
+            reply -> done(reply, same));
+      }
       return submitItem(task, job, admitted.get());
     } catch (ApiException e) {
       // The task may have been admitted before a recovery.
@@ -80,33 +91,21 @@ public record LaunchRules(Predicate<NetworkTask> isReleased) {
   }
 
   /** Needs no admission: nothing runs, and a retry is admitted anew. */
-  private static Step withdrawItem(TaskId task, JobState job, Supplier<NetworkTask> body) {
+  private static Step withdrawItem(
+      TaskId task, JobState job, Cause cause, Supplier<NetworkTask> body) {
     try {
-      return withdraw(
-          task, job, body.get(), reply -> new Done(statusIn(reply).orElse(Launch.OPEN)));
+      NetworkTask work = body.get();
+      Boolean erasable = job.plan().isErasable() ? true : null;
+      return new Ask(
+          task,
+          replyTo -> new TaskCommand.Withdraw(work, cause, replyTo, erasable),
+          reply -> new Done(statusIn(reply).orElse(Launch.OPEN)));
     } catch (ApiException e) {
       return status(task, known -> known.orElse(refused(e)));
     } catch (IllegalArgumentException e) {
       // The item exceeds the limits of a task, so it was never submitted.
       return new Done(Launch.failed(String.valueOf(e.getMessage())));
     }
-  }
-
-  /** Submits the task of a batch, or withdraws it if the job is cancelled. */
-  Step batch(TaskId task, JobState job, NetworkTask body) {
-    if (job.cancelledBy() != null) {
-      return withdraw(task, job, body, _ -> new Done(Launch.OPEN));
-    }
-    // A submission from before a recovery may have arrived meanwhile.
-    return submit(
-        task,
-        job,
-        body,
-        reply ->
-            reply instanceof TaskReply.Refused refusal
-                    && refusal.reason() == TaskReply.Reason.OTHER_BODY
-                ? new Done(Launch.OPEN)
-                : done(reply, body));
   }
 
   /** Starts a run unless its task exists, since its schedule may have another rule by now. */
@@ -151,13 +150,6 @@ public record LaunchRules(Predicate<NetworkTask> isReleased) {
     boolean erasable = job.plan().isErasable();
     return new Ask(
         task, replyTo -> new TaskCommand.Submit(body, cause(job), replyTo, erasable), next);
-  }
-
-  private static Step withdraw(
-      TaskId task, JobState job, NetworkTask body, Function<TaskReply, Step> next) {
-    Boolean erasable = job.plan().isErasable() ? true : null;
-    return new Ask(
-        task, replyTo -> new TaskCommand.Withdraw(body, cause(job), replyTo, erasable), next);
   }
 
   private static Cause cause(JobState job) {

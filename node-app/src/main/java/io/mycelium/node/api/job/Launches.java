@@ -1,8 +1,6 @@
 package io.mycelium.node.api.job;
 
 import io.mycelium.actors.event.TaskOrigin;
-import io.mycelium.actors.job.BatchTasks;
-import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
@@ -22,9 +20,6 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.reuse.SharedTasks;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,37 +49,11 @@ public record Launches(
     return follow(rules().item(task, job, () -> reader.task(item), admitted));
   }
 
-  /** See {@link JobPorts.Launcher#launchBatch}. An item that the policy refuses is left out. */
-  public Launch batch(JobName name, JobState job, SortedSet<Integer> open, PlainItems reader) {
-    TaskId task = name.batch(job.plan(), open.first());
-    Launch singly = Launch.failed("its items run in tasks of their own");
-    if (taskStatus(task).isPresent()) {
-      return Launch.OPEN;
-    }
-    if (open.stream()
-        .limit(job.retriedBy() == null ? 1 : open.size())
-        .anyMatch(item -> asking.names(TaskActor.KEY).has(name.task(item).value()))) {
-      return singly;
-    }
-    try {
-      SortedMap<Integer, ItemPage.Item> items = new TreeMap<>();
-      open.stream()
-          .filter(item -> !reader.isErased(item))
-          .forEach(item -> items.put(item, reader.item(item)));
-      if (job.cancelledBy() == null) {
-        owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
-        shared.recipes().baselines().requireAllowed(reader.template());
-        items
-            .keySet()
-            .removeIf(
-                item -> !admission.allows(name.task(item), reader.task(item), job.submitter()));
-      }
-      return BatchTasks.of(job, reader.template(), items)
-          .map(body -> follow(rules().batch(task, job, body)))
-          .orElse(singly);
-    } catch (ApiException e) {
-      return LaunchRules.refused(e);
-    }
+  /** See {@link JobPorts.Launcher#findBatch}. */
+  public Launch batch(JobName name, JobState job, int item) {
+    return taskStatus(name.batch(job.plan(), item)).isPresent()
+        ? Launch.OPEN
+        : Launch.failed("its items run in tasks of their own");
   }
 
   /** An existing run is only queried, since its schedule may have another rule by now. */

@@ -43,6 +43,7 @@ import io.mycelium.node.api.service.ResidentOrders;
 import io.mycelium.node.api.task.BatchedItems;
 import io.mycelium.node.api.task.CommandRights;
 import io.mycelium.node.api.task.InputFiles;
+import io.mycelium.node.api.task.ItemRetries;
 import io.mycelium.node.api.task.NeededResidents;
 import io.mycelium.node.api.task.ReservedIds;
 import io.mycelium.node.api.task.SubmissionPace;
@@ -74,6 +75,7 @@ final class ActorFleetCommands implements FleetCommands {
   private final TaskAdmission admission;
   private final SubmissionPace pace;
   private final TaskPrerequisites prerequisites;
+  private final ItemRetries items;
   private final NeededResidents needed;
   private final NodeDrains drains;
   private final SharedTasks shared;
@@ -108,6 +110,7 @@ final class ActorFleetCommands implements FleetCommands {
     this.admission = admission;
     this.pace = pace;
     this.prerequisites = new TaskPrerequisites(asking, inputs, gate);
+    this.items = new ItemRetries(asking, gate);
     this.needed =
         new NeededResidents(
             new NeededResidents.Residents(residents::describe, residents::list, this::addResident),
@@ -321,6 +324,7 @@ final class ActorFleetCommands implements FleetCommands {
     return admission
         .refusalOfRetry(task, who)
         .or(() -> prepareRetry(task, who))
+        .or(() -> items.open(origin, cause))
         .orElseGet(() -> order(task, replyTo -> new TaskCommand.Retry(cause, replyTo)));
   }
 

@@ -42,12 +42,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Makes the ports of jobs and schedules, for the API and for their entities. */
 public final class LiveJobs {
@@ -139,7 +135,7 @@ public final class LiveJobs {
         return inBackground(
             () ->
                 files
-                    .await(job, Set.of(item))
+                    .await(job, item)
                     .orElseGet(
                         () ->
                             job.plan().recipe() == null
@@ -148,24 +144,10 @@ public final class LiveJobs {
       }
 
       @Override
-      public CompletableFuture<Launch> launchBatch(JobState job, int item) {
-        return inBackground(
-            () -> {
-              SortedSet<Integer> open = openOfBatch(job, item);
-              return files
-                  .await(job, open)
-                  .orElseGet(() -> launches.batch(name, job, open, items(job)));
-            });
+      public CompletableFuture<Launch> findBatch(JobState job, int item) {
+        return inBackground(() -> launches.batch(name, job, item));
       }
     };
-  }
-
-  /** The open items of a batch, from this one on. */
-  private static SortedSet<Integer> openOfBatch(JobState job, int first) {
-    return IntStream.range(first, job.plan().firstOfBatch(first) + job.plan().batch())
-        .filter(item -> job.statusOf(item) == JobState.Status.RUNNING)
-        .boxed()
-        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Submits a schedule's run unless it exists, and tells its status. */

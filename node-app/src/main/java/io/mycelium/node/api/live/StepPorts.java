@@ -66,7 +66,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@link Steps} to the components on this member, and their routes. */
 public final class StepPorts {
-  private static final int AT_ONCE = 8;
+  /** As many submissions as a job has under way, which share the commits of the journal. */
+  private static final int AT_ONCE = 64;
+
   private static final int MAX_CONTENT_BYTES = 512 << 10;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
@@ -78,6 +80,7 @@ public final class StepPorts {
   private final RecentTasks runs;
   private final UnfinishedReruns reruns;
   private final SharedWaits waits = new SharedWaits();
+  private final StepPaces paces = new StepPaces();
 
   /** Starts the region of the runs' records. */
   public StepPorts(KindPorts ports) {
@@ -159,14 +162,16 @@ public final class StepPorts {
   }
 
   private static Steps.Status status(Launch launch, String task, boolean own, List<Entry> outputs) {
-    Steps.State state =
-        switch (launch.status()) {
-          case DELAYED -> Steps.State.NEW;
-          case OPEN -> Steps.State.OPEN;
-          case SUCCEEDED -> Steps.State.SUCCEEDED;
-          case FAILED -> Steps.State.FAILED;
-        };
-    return new Steps.Status(state, task, own, launch.reason(), outputs);
+    return new Steps.Status(state(launch), task, own, launch.reason(), outputs);
+  }
+
+  private static Steps.State state(Launch launch) {
+    return switch (launch.status()) {
+      case DELAYED -> Steps.State.NEW;
+      case OPEN -> Steps.State.OPEN;
+      case SUCCEEDED -> Steps.State.SUCCEEDED;
+      case FAILED -> Steps.State.FAILED;
+    };
   }
 
   private final class Port implements Steps {
@@ -426,18 +431,24 @@ public final class StepPorts {
           .forEach(used -> admission.require(run, used));
       return bounded(
           ended.stream()
-              .gather(
-                  Gatherers.mapConcurrent(
-                      AT_ONCE,
-                      task ->
-                          status(
-                              task.content() == null || task.result() != null
-                                  ? Launch.of(task)
-                                  : Launch.failed("see its task"),
-                              task.task().value(),
-                              false,
-                              ListedFiles.entries(outputs(run.id(), task)))))
+              .gather(Gatherers.mapConcurrent(AT_ONCE, task -> ended(run.id(), task)))
               .toList());
+    }
+
+    private Status ended(TaskId run, TaskReply.Description task) {
+      Launch end =
+          task.content() == null || task.result() != null
+              ? Launch.of(task)
+              : Launch.failed("see its task");
+      return new Status(
+          state(end),
+          task.task().value(),
+          false,
+          end.reason(),
+          ListedFiles.entries(outputs(run, task)),
+          0,
+          "",
+          paces.width(run, task, ports.clock().millis()));
     }
 
     @Override

@@ -80,6 +80,11 @@ public final class Baselines {
         : template;
   }
 
+  // COMPAT(0.6): 0.4.0 can't read the size of groups.
+  boolean allowsGroups() {
+    return gate.allows(Feature.ITEM_GROUPS);
+  }
+
   private boolean areKept() {
     return gate.allows(Feature.BASELINES);
   }

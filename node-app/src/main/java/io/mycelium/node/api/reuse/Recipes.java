@@ -62,8 +62,12 @@ public record Recipes(
         baseline);
   }
 
-  /** The plan with a baseline of this moment; in a recipe, if it has the option {@code reuse}. */
-  public JobPlan applied(JobPlan plan) {
+  /**
+   * The plan that a job stores. It has a baseline of this moment, with the option {@code reuse} in
+   * a recipe.
+   */
+  public JobPlan applied(JobPlan asked) {
+    JobPlan plan = asked.batch() > 1 && baselines.allowsGroups() ? asked.grouped() : asked;
     NetworkTask template = plan.template().withBaseline(null);
     NetworkTask.Need need = template.loads().getFirst();
     Work work = template.work();

@@ -26,7 +26,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds the items that ran in batches, and so have no entities, for one request. Blocks. */
+/**
+ * Finds the items that ran in the batches of 0.4.0 or earlier, and so have no entities, for one
+ * request. Blocks.
+ */
 public final class BatchedItems {
   private final EntityClient asking;
   private final Map<TaskId, Map<Integer, TaskReply.Description>> batches = new HashMap<>();
@@ -91,7 +94,7 @@ public final class BatchedItems {
             batch ->
                 new Outcome.Refused(
                     Outcome.Reason.CONFLICT,
-                    "%s is an item of the batch %s, and has no task of its own; use 'mycelium job cancel' or 'job retry', or run the job without --batch"
+                    "%s is an item of the batch %s, and has no task of its own; use 'mycelium job cancel' or 'job retry'"
                         .formatted(id, batch)));
   }
 

@@ -93,7 +93,7 @@ public record TaskPrerequisites(EntityClient asking, InputFiles inputs, VersionG
       if (predecessor.body().work().options().batch() != null) {
         return refused(
             Outcome.Reason.CONFLICT,
-            "option after: task %s is a batch, which succeeds even if its items fail; run its job without --batch"
+            "option after: task %s is a batch, which succeeds even if its items fail; use --after-job"
                 .formatted(id));
       }
       // An archive takes a predecessor only after its dependants have stored its outputs.

@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,11 +34,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Jobs with {@code --batch}, and jobs that start during their upload. Each item is a script. */
+/** Items are the same alone and in groups, and start during their upload. Each is a script. */
 @Tag("jobs")
-final class BatchesEndToEnd {
+final class ItemsEndToEnd {
   private static final Duration LIMIT = Duration.ofSeconds(45);
+
+  private static final int SHORT_ITEMS = 90;
 
   /** Its mount point lies in the temporary folder of each sandbox. */
   private static final Path VISIBLE = Path.of("/tmp/mycelium-" + ProcessHandle.current().pid());
@@ -69,7 +74,7 @@ final class BatchesEndToEnd {
     write("script/main.sh", "cd $MYCELIUM_OUTPUTS; . $MYCELIUM_INPUTS/*.sh");
     write("script/echo.sh", "printf %s \"$MYCELIUM_INPUT_LINE\"; cat >$MYCELIUM_OUTPUTS/stdin");
     done("publish WORK/script");
-    // Its state folder stays empty, so its items share sandboxes outside of batches too.
+    // Its state folder stays empty, so its items share sandboxes.
     write(
         "stateless/component.yaml",
         Files.readString(work("script/component.yaml")).replace("script", "stateless"));
@@ -115,36 +120,48 @@ final class BatchesEndToEnd {
           .isEqualTo(seen("job.kept." + number))
           .isEqualTo(seen("job.alone." + number));
     }
-    assertThat(submitted("same")).isEqualTo(2);
     assertThat(done("job status same"))
         .contains("job.same.8", "status 3", "| why", "(stdout) half");
     assertThat(done("task output job.same.8 --stdout")).contains("half\n");
     assertThat(done("task logs job.same.1")).contains("no line end~").doesNotContain("why");
   }
 
-  @Test
-  void items_shareASandbox_butNotTheirLineage() throws IOException {
-    done(
-        items("line", List.of("echo $$ >first", "echo $$ $MYCELIUM_TASK >second"))
-            + " --job line --batch 5 --output-dir WORK/lined");
+  /** The last items follow many short ones, so by default they travel in groups. */
+  @ParameterizedTest
+  @ValueSource(strings = {"--batch=1", "--batch=8", "--priority=0"})
+  void item_hasItsOwnLogUsageLineageCancelAndRetry(String option) throws IOException {
+    String job = "own" + option.replaceAll("\\W", "");
+    String again = "[ $MYCELIUM_ATTEMPT = 2 ] || ";
+    List<String> scripts =
+        new ArrayList<>(
+            Collections.nCopies(SHORT_ITEMS, "echo $MYCELIUM_TASK >out; echo $MYCELIUM_TASK >&2"));
+    scripts.add(again + "{ echo why >&2; exit 3; }");
+    scripts.add(again + "{ echo up >&2; sleep 600; }");
+    String last = "job.%s.%d".formatted(job, SHORT_ITEMS);
+    String failing = "job.%s.%d".formatted(job, SHORT_ITEMS + 1);
+    String slow = "job.%s.%d".formatted(job, SHORT_ITEMS + 2);
+    done("%s --job %s %s --detach".formatted(stateless(items(job, scripts)), job, option));
 
-    // The first items of two sandboxes would have the same process id.
-    assertThat(work("lined/02.sh/second"))
-        .content()
-        .endsWith(" job.line.2\n")
-        .doesNotStartWith(Files.readString(work("lined/01.sh/first")).strip() + " ");
-    assertThat(
-            done("audit why file WORK/lined/02.sh/second")
-                .lines()
-                .filter(line -> line.startsWith("File ")))
-        .singleElement()
-        .asString()
-        .contains("'second' of item 2", "02.sh")
-        .doesNotContain("01.sh");
-    assertThat(done("audit why task job.line.2")).contains("job.line.1-2");
-    assertThat(refused("task retry job.line.2")).contains("job retry");
-    assertThat(refused("task retry job.line.1-2")).contains("job retry");
-    assertThat(refused("run script main --after job.line.1-2")).contains("is a batch");
+    awaitLog(slow);
+    done("task cancel " + slow);
+    assertThat(refused("job status %s --wait".formatted(job)))
+        .contains("90 of 92 succeeded, 2 failed", "| why");
+    done("task retry " + failing);
+    assertThat(refused("job status %s --wait".formatted(job)))
+        .contains("91 of 92 succeeded, 1 failed")
+        .doesNotContain("why");
+    done("task retry " + slow);
+    assertThat(done("job status %s --wait".formatted(job))).contains("92 of 92 succeeded");
+
+    assertThat(submitted(job)).isEqualTo(scripts.size());
+    assertThat(log(last)).containsExactly(last);
+    assertThat(task(last).json().at("/facts/usage/duration-ms").isNumber()).isTrue();
+    done("job output %1$s --output-dir WORK/%1$s-out".formatted(job));
+    assertThat(done("audit why file WORK/%s-out/90.sh/out".formatted(job)))
+        .contains("90.sh")
+        .doesNotContain("89.sh");
+    assertThat(done("audit why job " + job)).contains("retried task " + failing);
+    done("run script echo --after " + last);
   }
 
   @Test
@@ -172,32 +189,14 @@ final class BatchesEndToEnd {
   @Test
   void fileBesideAMountPoint_doesNotReachTheNextItem() throws IOException {
     done(
-        items("beside", List.of("touch " + VISIBLE + "/left", "ls " + VISIBLE + " >seen"))
-            + " --batch 2 --output-dir WORK/besides");
+        stateless(
+                items(
+                    "beside",
+                    List.of(
+                        "true", "true", "touch " + VISIBLE + "/left", "ls " + VISIBLE + " >seen")))
+            + " --parallel 1 --output-dir WORK/besides");
 
-    assertThat(work("besides/02.sh/seen")).hasContent("file");
-  }
-
-  @Test
-  void idsOfBatches_areReservedOnlyByJobsWithBatches() throws IOException {
-    String each = items("ids", List.of("true", "true"));
-    done("run script echo --id job.ids.1-2");
-
-    assertThat(refused(each + " --job ids --batch 2")).contains("has an id of job ids");
-    done(each + " --job ids");
-    done("run script echo --id job.ids.3-4");
-    assertThat(done("audit why task job.ids.3-4")).doesNotContain("job ids");
-    done(each + " --job held --batch 2");
-    assertThat(refused("run script echo --id job.held.3-4")).contains("reserved");
-  }
-
-  @Test
-  void predecessorsOutput_namedLikeAnItemsFile_isNotGivenToThatItemAlone() throws IOException {
-    write("odd.sh", "mkdir '#2'; echo x >'#2/f'");
-    done("run script main --id odd --file WORK/odd.sh");
-
-    assertThat(refused(items("odd", List.of("true", "true")) + " --after odd --batch 2"))
-        .contains("#2/f", "without --batch");
+    assertThat(work("besides/04.sh/seen")).hasContent("file");
   }
 
   @Test
@@ -207,7 +206,8 @@ final class BatchesEndToEnd {
             "it's", "$(exit 1) `x` \\ \"", "'; exit; '", "größe 😀", "x".repeat(60_000), "last");
     write("lines", String.join("\n", lines));
 
-    done("run script echo --each-line WORK/lines --job text --batch 10 --output-dir WORK/text");
+    done(
+        "run stateless echo --each-line WORK/lines --job text --parallel 1 --output-dir WORK/text");
 
     for (int i = 0; i < lines.size(); i++) {
       assertThat(work("text/line-%d/stdout".formatted(i + 1)))
@@ -215,7 +215,6 @@ final class BatchesEndToEnd {
           .isEqualTo(lines.get(i));
     }
     assertThat(work("text/line-6/stdin")).content().contains("\"last\"");
-    assertThat(submitted("text")).as("the long line has its own task").isEqualTo(2);
   }
 
   @Test
@@ -242,21 +241,6 @@ final class BatchesEndToEnd {
   }
 
   @Test
-  void outputsAndResults_beyondOneTask_areAllKept() throws IOException {
-    done(
-        items("files", List.of("touch $(seq 400)", "touch $(seq 700)", "touch 1"))
-            + " --job files --batch 3");
-    done(
-        items("results", Collections.nCopies(8, "head -c 60000 /dev/zero"))
-            + " --job results --batch 8");
-
-    assertThat(IntStream.rangeClosed(1, 3).map(n -> task("job.files." + n).outputs().size()))
-        .containsExactly(400, 700, 1);
-    assertThat(IntStream.rangeClosed(1, 8).map(n -> task("job.results." + n).result().length))
-        .containsOnly(60_000);
-  }
-
-  @Test
   void job_continuesAfterACancelAndARestart() throws IOException {
     String once =
         "f=$MYCELIUM_STATE/$MYCELIUM_TASK; [ -e $f ] || { touch $f; echo begun; echo up >&2; sleep 600; }";
@@ -269,13 +253,14 @@ final class BatchesEndToEnd {
     refused("job status stop --wait");
     assertThat(log("job.stop.1")).isEmpty();
     assertThat(log("job.stop.2")).containsExactly("up", "(stdout) begun");
+    assertThat(refused("task retry job.stop.2")).contains("mycelium job retry");
     done("job retry stop");
     awaitLog("job.stop.4");
     done("down");
     FLEET.fleet().up();
 
     assertThat(refused("job status stop --wait")).contains("4 of 5 succeeded, 1 failed");
-    assertThat(submitted("stop")).as("three batches, and the two cancelled items").isEqualTo(5);
+    assertThat(submitted("stop")).isEqualTo(5);
   }
 
   @Test
@@ -294,7 +279,7 @@ final class BatchesEndToEnd {
     done("schedule trigger both");
 
     done("job status both.manual-1 --wait");
-    assertThat(submitted("both.manual-1")).isOne();
+    assertThat(submitted("both.manual-1")).isEqualTo(2);
   }
 
   @Test
