@@ -47,9 +47,9 @@ public final class FilesBench implements Callable<Integer> {
       paramLabel = "FLEET:FILES[:BATCH]",
       split = ",",
       defaultValue =
-          "one:200:50,three:200:50,worker:200:50,one:2000,one:2000:100,distant:2000:100,one:20000:100",
+          "one:2000,three:2000,worker:2000,distant:2000,one:20000",
       description =
-          "The fleets, numbers of files and sizes of batches (default: ${DEFAULT-VALUE}).")
+          "The fleets, numbers of files and sizes of groups (default: ${DEFAULT-VALUE}).")
   private List<String> cases = new ArrayList<>();
 
   @Option(names = "--no-baselines", description = "Leaves out GNU parallel and xargs.")

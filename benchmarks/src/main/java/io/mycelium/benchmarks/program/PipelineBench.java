@@ -35,8 +35,8 @@ public final class PipelineBench implements Callable<Integer> {
   private static final String BENCH = "pipeline";
   private static final int MAX_ITEMS = 50_000;
   private static final String FIRST_RUN = "first run";
-  private static final double MAX_FIRST_RATIO = 0.9;
-  private static final double MAX_LATER_RATIO = 0.8;
+  private static final double MAX_FIRST_RATIO = 0.7;
+  private static final double MAX_LATER_RATIO = 0.5;
 
   @Spec
   @SuppressWarnings("NullAway.Init")

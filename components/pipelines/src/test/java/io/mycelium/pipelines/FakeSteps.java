@@ -48,6 +48,7 @@ final class FakeSteps implements Steps, TaskContext {
   List<Entry> inputs = List.of();
   List<String> declaredOutputs = List.of();
   int mostOpen;
+  int shortWidth;
   int starts;
   boolean cutsAnswers = true;
   String failing = "bad";
@@ -206,7 +207,20 @@ final class FakeSteps implements Steps, TaskContext {
     List<String> ended = asked.stream().filter(_ -> random.nextBoolean()).toList();
     ended.forEach(open::remove);
     called();
-    return ended.stream().map(id -> Objects.requireNonNull(tasks.get(id))).toList();
+    return ended.stream()
+        .map(id -> Objects.requireNonNull(tasks.get(id)))
+        .map(
+            is ->
+                new Status(
+                    is.state(),
+                    is.task(),
+                    is.own(),
+                    is.reason(),
+                    is.outputs(),
+                    is.startedMs(),
+                    "",
+                    shortWidth))
+        .toList();
   }
 
   @Override

@@ -103,6 +103,19 @@ final class RunnerTest {
   }
 
   @Test
+  void step_opensMoreOfItsShortTasks_unlessItHasALimit() {
+    for (String limit : List.of("", ", parallel: 2")) {
+      FakeSteps fleet = fleet(1, 1_000);
+      fleet.cutsAnswers = false;
+      fleet.shortWidth = 128;
+
+      var _ = run("steps: {fit: {run: c/fit, each: input%s}}".formatted(limit), fleet, false);
+
+      assertThat(fleet.mostOpen).isBetween(limit.isEmpty() ? 100 : 2, limit.isEmpty() ? 128 : 2);
+    }
+  }
+
+  @Test
   void failure_stopsNewTasks_andLetsOpenOnesEnd() {
     FakeSteps fleet = fleet(2, 50);
 
