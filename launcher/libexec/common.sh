@@ -64,7 +64,3 @@ require_trial_address() {
   fi
   [[ "$1" =~ ^$allowed$ ]] || fail "'$1' must be a loopback address such as 127.0.0.1"
 }
-
-# Twenty times the usual thresholds of the C2 compiler, which then takes only the hottest code.
-# shellcheck disable=SC2034
-LATE_C2=(-XX:Tier4{InvocationThreshold=100000,MinInvocationThreshold=12000,CompileThreshold=300000,BackEdgeThreshold=800000})

@@ -255,7 +255,7 @@ launch() {
   if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi
   # The JVMs of the demo and of tests end too soon to repay the C2 compiler for any but the hottest code.
   if [[ "${1:-}" == demo || "${MYCELIUM_SHORT_LIVED:-}" == true ]]; then
-    java+=("${LATE_C2[@]}")
+    java+=(-XX:Tier4{InvocationThreshold=100000,MinInvocationThreshold=12000,CompileThreshold=300000,BackEdgeThreshold=800000})
   elif [[ "${MYCELIUM_SHORT_LIVED:-}" == c1 ]]; then
     # Unlike TieredStopAtLevel, a command passes this on to wardens and nodes.
     java+=(-XX:CompilationMode=quick-only -XX:ReservedCodeCacheSize=240m)
