@@ -127,8 +127,7 @@ public record Program(
   }
 
   /**
-   * Whether a component of this name may run commands. The name tells an admin what a token grants,
-   * and keeps a later release from turning another component into a shell.
+   * Whether a component of this name may run commands. The name tells an admin what a token grants.
    */
   public static boolean isShellName(String component) {
     return component.equals("shell") || component.startsWith("shell-");

@@ -155,6 +155,10 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
               .formatted(publish, told.signers(), verified, verified.signers()));
     }
     Declaration declaration = verified.manifest().declaration();
+    Optional<Verdict> noShell = ShellJudge.refusal(this, declaration, verified.signers());
+    if (noShell.isPresent()) {
+      return noShell.get();
+    }
     Optional<Release> named = catalogue.bundle(publish.component(), declaration.bundleVersion());
     if (named.isPresent()) {
       Verdict again = again(named.get(), verified);

@@ -12,6 +12,8 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.TestBundles;
 import io.mycelium.distribution.release.AppendResult.Appended;
 import io.mycelium.distribution.release.AppendResult.Reason;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -351,6 +354,42 @@ class ReleaseLogTest {
         .hasMessageContaining("statement 2 of the log repeats statement 1");
   }
 
+  @Test
+  void shell_needsADelegationOfItsExactName_whichIsAShellsName() throws IOException {
+    ReleaseLog any = added(EMPTY, signed(delegate("*"), ROOT)).log();
+    ReleaseLog named = added(any, signed(delegate("shell"), ROOT)).log();
+    ReleaseLog other = added(any, signed(delegate("invoices"), ROOT)).log();
+    SignedStatement shell = program("shell", "1.0.0", Program.EXEC);
+
+    refuses(any, shell, Reason.NAME_NOT_DELEGATED, "release delegate shell KEY.pub");
+    refuses(other, program("invoices", "1.0.0", Program.EXEC), Reason.BAD_MANIFEST, "shell-NAME");
+    added(added(named, shell).log(), program("shell", "2.0.0", Program.EXEC));
+  }
+
+  @Test
+  void shell_underTheNameOfAnotherComponent_isRefused() throws IOException {
+    ReleaseLog named = added(EMPTY, signed(delegate("shell-tools"), ROOT)).log();
+    ReleaseLog used = added(named, program("shell-tools", "1.0.0", "main")).log();
+
+    refuses(
+        used, program("shell-tools", "2.0.0", Program.EXEC), Reason.BAD_MANIFEST, "another name");
+  }
+
+  private SignedStatement program(String name, String version, String operation)
+      throws IOException {
+    Map<String, Program.Operation> operations =
+        Map.of(operation, new Program.Operation(List.of("sh")));
+    Declaration declaration =
+        Declaration.ofProgram(
+            new ComponentId(name),
+            Version.parse(version),
+            Declaration.ANY_PLATFORM,
+            64 << 20,
+            Map.of(),
+            new Program(operations, Map.of(), false, Set.of(), Map.of()));
+    return signed(publish(declaration, version, PUBLISHER), PUBLISHER);
+  }
+
   private ReleaseLog published() throws IOException {
     ReleaseLog delegated = added(EMPTY, signed(delegate("acme.*"), ROOT)).log();
     return added(delegated, signed(publish("1.0.0", "hello", PUBLISHER), PUBLISHER)).log();
@@ -358,12 +397,12 @@ class ReleaseLogTest {
 
   private ReleaseStatement.Publish publish(String version, String content, SigningKey key)
       throws IOException {
-    Path bundle =
-        TestBundles.write(
-            directory,
-            TestBundles.declaration("acme.hello", version),
-            Map.of("a.jar", content),
-            key);
+    return publish(TestBundles.declaration("acme.hello", version), content, key);
+  }
+
+  private ReleaseStatement.Publish publish(Declaration declaration, String content, SigningKey key)
+      throws IOException {
+    Path bundle = TestBundles.write(directory, declaration, Map.of("a.jar", content), key);
     try (BundleReader reader = BundleReader.open(bundle)) {
       TrustView trust = TrustView.of(NamePattern.ALL, key.publicKeys());
       return ReleaseStatement.Publish.of(
