@@ -1,5 +1,6 @@
 package io.mycelium.node.dashboard;
 
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -93,6 +94,18 @@ public final class LoginRoutes implements BrowserLogins {
       throw new ApiException(ApiError.FORBIDDEN, "this needs an API token, not a dashboard login");
     }
     return Optional.of(owner);
+  }
+
+  /** A login can't publish, so it brings no code of its own as a command either. */
+  @Override
+  public void checkBody(String path, byte[] body) {
+    if (path.equals("/v1/tasks")
+        && body.length > 0
+        && Json.readObject(body, "the task").path("operation").asText().equals(Program.EXEC)) {
+      throw new ApiException(
+          ApiError.FORBIDDEN,
+          "an unsigned command needs an API token, not a dashboard login; use 'mycelium exec'");
+    }
   }
 
   private void logIn(Request request, Response response, Callback callback) {

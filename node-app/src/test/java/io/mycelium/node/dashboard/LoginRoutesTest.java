@@ -79,6 +79,23 @@ final class LoginRoutesTest {
   }
 
   @Test
+  void unsignedCommand_needsAToken_alsoOfAnAdmin() throws Exception {
+    try (HttpApi api = start();
+        client) {
+      String[] bearer = {"Authorization", "Bearer first"};
+      String code = field(send(api, "POST /dashboard/codes", bearer), "code");
+      HttpResponse<String> login = send(api, "POST /dashboard/login", "Mycelium-Code", code);
+      String cookie = login.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
+      String[] both = {"Cookie", cookie, "Mycelium-Key", field(login, "key")};
+      String submit = "POST /v1/tasks {\"operation\": \"%s\"}";
+
+      assertThat(send(api, submit.formatted("mycelium.exec"), both).statusCode()).isEqualTo(403);
+      assertThat(send(api, submit.formatted("mycelium.exec"), bearer).statusCode()).isEqualTo(200);
+      assertThat(send(api, submit.formatted("main"), both).statusCode()).isEqualTo(200);
+    }
+  }
+
+  @Test
   void pages_needNoLogin_haveTheirPolicy_andAreTheOnlyFilesServed() throws Exception {
     try (HttpApi api = start();
         client) {
@@ -131,16 +148,17 @@ final class LoginRoutesTest {
     List<Route> routes = new ArrayList<>(login.routes());
     routes.add(new Route("GET", "/v1/tokens", Access.ADMIN, 0, whoami));
     routes.add(new Route("GET", "/v1/{kind}", Access.VIEWER, 0, whoami));
-    routes.add(new Route("POST", "/v1/{kind}", Access.OPERATOR, 0, whoami));
+    routes.add(new Route("POST", "/v1/{kind}", Access.OPERATOR, 100, whoami));
     routes.add(new Route("GET", "/components/x", Access.VIEWER, 0, whoami));
     return HttpApi.start(HttpSettings.loopback(0), tokens.with(login), routes);
   }
 
   private HttpResponse<String> send(HttpApi api, String line, String... headers) throws Exception {
-    String[] parts = line.split(" ", 2);
+    String[] parts = line.split(" ", 3);
     HttpRequest.Builder request =
         HttpRequest.newBuilder(api.address().resolve(parts[1]))
-            .method(parts[0], HttpRequest.BodyPublishers.noBody());
+            .method(
+                parts[0], HttpRequest.BodyPublishers.ofString(parts.length > 2 ? parts[2] : ""));
     return client.send(
         (headers.length == 0 ? request : request.headers(headers)).build(),
         HttpResponse.BodyHandlers.ofString());

@@ -16,4 +16,7 @@ public interface BrowserLogins {
    * @throws ApiException if the login is not valid for this request; the message quotes nothing
    */
   Optional<Principal> owner(Route route, Request request);
+
+  /** Throws an {@link ApiException} if a login may not send this body to this path. */
+  default void checkBody(String path, byte[] body) {}
 }

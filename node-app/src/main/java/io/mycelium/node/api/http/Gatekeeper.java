@@ -175,6 +175,9 @@ final class Gatekeeper extends Handler.Abstract {
     byte[] body = raw ? new byte[0] : body(request, matched.route().maxBodyBytes());
     Optional.ofNullable(matched.route().operation())
         .ifPresent(operation -> operation.request().checkCounts(body));
+    if (matched.route().access().role().isPresent() && bearer(request).isEmpty()) {
+      tokens.logins().checkBody(request.getHttpURI().getPath(), body);
+    }
     String trace = Traceparent.of(request.getHeaders().getValuesList(Traceparent.HEADER));
     BooleanSupplier valid = () -> isStillValid(matched.route(), request);
     if (matched.route().access() != Access.PUBLIC) {
