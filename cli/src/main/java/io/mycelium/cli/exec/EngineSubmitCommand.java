@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,15 +75,14 @@ final class EngineSubmitCommand extends FleetCommand {
             job.command(),
             declared(job.paths("output"), options.outputs),
             declared(job.paths("log"), options.logs));
-    Set<Path> named =
-        inputs.stream().map(path -> places.resolve(path, "the input")).collect(Collectors.toSet());
-    // An unreadable file among the outputs could not be copied back.
-    List<OutputPattern> returned = invocation.returned(true);
-    Predicate<Path> own =
-        path -> named.contains(path) || returned.stream().anyMatch(each -> each.covers(path));
+    Set<Path> own =
+        Stream.of(inputs, job.paths("output"), job.paths("log"))
+            .flatMap(List::stream)
+            .map(path -> places.resolve(path, "the input"))
+            .collect(Collectors.toSet());
     Path copies = Files.createTempDirectory("mycelium-workflow");
     try {
-      Inputs all = WorkflowFiles.of(places, own, copies).and(Inputs.of(inputs, places));
+      Inputs all = WorkflowFiles.of(places, own::contains, copies).and(Inputs.of(inputs, places));
       // The job waits for the folder of its script.
       all.emptyFolders().add(script.resolveSibling(""));
       return submit(invocation, all, job.options());

@@ -2,13 +2,16 @@ package io.mycelium.cli.exec;
 
 import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.output.StandardOutput;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.SecurityApi;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,10 +73,10 @@ public final class ExecCommand extends FleetCommand {
   private int parallel = 64;
 
   @Option(
-      names = "--live",
+      names = "--buffer",
       description =
-          "Prints standard output in lines while the command runs, as on a terminal, instead of its exact bytes at the end.")
-  private boolean live;
+          "Prints standard output only at the end, so that it is that of the last attempt alone.")
+  private boolean buffer;
 
   @Parameters(
       paramLabel = "COMMAND",
@@ -86,14 +91,11 @@ public final class ExecCommand extends FleetCommand {
     String name = id == null ? CommandOptions.newId() : id;
     TaskSubmission template = options.task(name, fleet);
     boolean reuses = template.options().containsKey(TaskOptionTable.REUSE.name());
-    // A terminal must not change the key of the work.
-    boolean isLive =
-        live || (!hasItems && !reuses && out() instanceof StandardOutput it && !it.isRedirected());
+    // A file can't take back the lines of an attempt that has failed.
+    boolean retriesIntoFile =
+        template.options().containsKey("retries") && LivePrint.redirected(this).isPresent();
+    boolean isLive = !(buffer || hasItems || reuses || retriesIntoFile);
     List<Execution> all = hasItems ? forItems(template) : List.of(single(template, isLive));
-    String howToReturn =
-        reuses
-            ? "to return to it, repeat the command"
-            : "to return to it, repeat the command with --id " + name;
 
     Connection connection = new Connection(this, NO_LIMIT);
     // A fleet that is away from the start is reported, and not awaited.
@@ -102,20 +104,50 @@ public final class ExecCommand extends FleetCommand {
     all.forEach(each -> files.addAll(each.inputs().files().values()));
     OpenCommands open = new OpenCommands(connection);
     var session = new Execution.Session(this, connection, open, connection.upload(files), isLive);
-    try (ExitHook _ = ExitHook.of(() -> open.stop(howToReturn))) {
-      return hasItems
-          ? runAll(all, session, howToReturn)
-          : run(all.getFirst(), session, howToReturn);
+    try (CallRecord record = new CallRecord()) {
+      // The changes of a shared folder are not part of the work.
+      boolean isRecorded = hasItems && !reuses && !options.shared;
+      String call = isRecorded ? record.claim(work(all, session), name, id == null) : name;
+      if (!call.equals(name)) {
+        note("mycelium: continuing the unfinished call " + call);
+      }
+      String howToReturn =
+          "to return to it, repeat the command" + (reuses ? "" : " with --id " + call);
+      try (ExitHook _ = ExitHook.of(() -> open.stop(howToReturn, record::forget))) {
+        int status =
+            hasItems
+                ? runAll(all, call, session, howToReturn)
+                : run(all.getFirst(), session, howToReturn);
+        if (!open.isStopped()) {
+          record.forget();
+        }
+        return status;
+      }
     }
+  }
+
+  /** Equal for calls with the same commands, options and contents of inputs. */
+  private static Digest work(List<Execution> all, Execution.Session session) {
+    MessageDigest digest = Digest.sha256();
+    for (Execution each : all) {
+      TaskSubmission task = each.task();
+      List<Object> parts =
+          List.of(
+              task.component(),
+              new TreeMap<>(task.options()),
+              task.input(),
+              each.inputs().named(session.stored()));
+      digest.update(Json.write(parts).getBytes(StandardCharsets.UTF_8));
+    }
+    return Digest.ofRaw(digest.digest());
   }
 
   private void checkUsage(boolean hasItems) {
     if (glob != null && list != null) {
       throw usage("give only one of --each and --each-line");
     }
-    if (hasItems && (live || words.stream().noneMatch(Items::isMarked))) {
-      throw usage(
-          "with --each or --each-line, write {} for the item in the command, and leave out --live");
+    if (hasItems && words.stream().noneMatch(Items::isMarked)) {
+      throw usage("with --each or --each-line, write {} for the item in the command");
     }
     if (parallel < 1 || parallel > MAX_PARALLEL) {
       throw usage("--parallel is %d; give 1 to %d".formatted(parallel, MAX_PARALLEL));
@@ -188,11 +220,13 @@ public final class ExecCommand extends FleetCommand {
   }
 
   /** Runs all items, also after a failure, and returns the highest status. */
-  private int runAll(List<Execution> all, Execution.Session session, String howToReturn) {
+  private int runAll(
+      List<Execution> all, String call, Execution.Session session, String howToReturn) {
     List<CompletableFuture<Integer>> statuses;
     try (ExecutorService threads = Executors.newFixedThreadPool(parallel)) {
       statuses =
-          all.stream()
+          IntStream.range(0, all.size())
+              .mapToObj(at -> all.get(at).named(call + "-" + (at + 1)))
               .map(
                   each ->
                       CompletableFuture.supplyAsync(() -> run(each, session, howToReturn), threads))

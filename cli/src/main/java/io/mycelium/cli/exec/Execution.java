@@ -37,6 +37,11 @@ record Execution(String item, Invocation invocation, Inputs inputs, TaskSubmissi
       Map<Path, FileTransfers.Stored> stored,
       boolean isLive) {}
 
+  /** The same as the task with this id. */
+  Execution named(String id) {
+    return new Execution(item, invocation, inputs, CommandOptions.with(task, id, task.input()));
+  }
+
   /** Runs it, and returns its exit status. The streams of an item are printed whole, at its end. */
   int run(Session session) {
     Connection fleet = session.fleet();

@@ -66,17 +66,22 @@ final class OpenCommands {
     return hasSubmitted;
   }
 
+  boolean isStopped() {
+    return isStopped;
+  }
+
   void ended(TaskId task) {
     open.remove(task);
   }
 
   /** Starts no further task, and cancels the open ones after Ctrl-C. Other signals leave them. */
-  void stop(String howToReturn) {
+  void stop(String howToReturn, Runnable beforeCancelling) {
     isStopped = true;
     if (!ExitHook.isInterrupt()) {
       fleet.err().println("mycelium: what was submitted goes on; " + howToReturn);
       return;
     }
+    beforeCancelling.run();
     awaitSubmissions();
     for (TaskId task : open) {
       try {

@@ -37,8 +37,7 @@ record Outputs(Invocation invocation, Store store) {
         ExitHook _ = ExitHook.of(arrival::close)) {
       Map<Path, NamedFile> targets = new TreeMap<>();
       for (NamedFile file : files) {
-        if (!inputs.contains(file)
-            || invocation.places().path(file.name()).filter(Files::exists).isEmpty()) {
+        if (!inputs.contains(file)) {
           declared(file.name(), patterns, false).ifPresent(target -> targets.put(target, file));
         }
       }

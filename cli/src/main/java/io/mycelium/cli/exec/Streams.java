@@ -6,10 +6,10 @@ import io.mycelium.cli.output.StandardOutput;
 import io.mycelium.cli.task.ResultPrinter;
 import io.mycelium.cli.task.StoredStdout;
 import io.mycelium.distribution.Deadline;
-import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
@@ -29,8 +29,8 @@ import java.util.regex.Pattern;
 
 /** Passes a command's log and its standard output on to the streams of this process. */
 final class Streams {
-  /** Begins the copy of a line of the standard output in a log. */
-  private static final String LIVE = "(live) ";
+  /** The copy of a line of the standard output in a log, after the position of its end. */
+  private static final Pattern LIVE = Pattern.compile("(?s)\\(live (\\d{1,15})(\\??)\\) (.*)");
 
   /** Begins the lines in which a node shows the standard output of a failed program. */
   private static final Pattern EXCERPT =
@@ -47,7 +47,7 @@ final class Streams {
   private final FleetCommand command;
   private final Connection fleet;
   private final boolean isLive;
-  private final LivePrint printed = new LivePrint();
+  private final LivePrint printed;
 
   /** The lines of the last attempt that may repeat its standard output. */
   private final List<String> held = new ArrayList<>();
@@ -63,6 +63,7 @@ final class Streams {
     this.command = command;
     this.fleet = fleet;
     this.isLive = isLive;
+    this.printed = new LivePrint(command);
   }
 
   /** Prints the new lines of the log; false if there were none. */
@@ -94,6 +95,7 @@ final class Streams {
     } else if (isNew) {
       if (facts.attempt() != attempt && attempt != 0) {
         held.clear();
+        printed.restart();
         status = Optional.empty();
         command.note("mycelium: the command has started again, as attempt " + facts.attempt());
       }
@@ -104,10 +106,10 @@ final class Streams {
 
   private void print(String line) {
     Matcher exit = STATUS.matcher(line);
-    if (line.startsWith(LIVE)) {
+    Matcher live = LIVE.matcher(line);
+    if (live.matches()) {
       if (isLive) {
-        printed.add(line.substring(LIVE.length()));
-        var _ = command.print(line.substring(LIVE.length()));
+        printed.add(live.group(3), Long.parseLong(live.group(1)), live.group(2).isEmpty());
       }
     } else if (EXCERPT.matcher(line).lookingAt()) {
       held.add(line);
@@ -131,14 +133,15 @@ final class Streams {
     if (task.hasSucceeded()) {
       held.forEach(command::note);
       printResult(task);
-    } else if (!held.isEmpty() && (printed.isEmpty() || mustBeExact())) {
+    } else if (!held.isEmpty()) {
       Supplier<Task> again =
           () -> fleet.outlasting(() -> fleet.client().await(task.id(), Duration.ZERO));
       LogFile stdout = new StoredStdout(attempt, command.fleet).await(task, again, PATIENCE);
       if (printed.isEmpty()) {
         printer().printStdout(task, stdout);
       } else {
-        requirePrinted(task, stdout.digest(), "--stdout");
+        printRest(
+            task, new NamedFile(stdout.name(), stdout.sizeBytes(), stdout.digest()), "--stdout");
       }
     }
     if (command.out().checkError()) {
@@ -156,29 +159,28 @@ final class Streams {
       if (task.result().length > 0 || file.isPresent()) {
         var _ = printer().print(task);
       }
-      return;
-    }
-    if (mustBeExact()) {
-      requirePrinted(
-          task,
-          file.map(NamedFile::digest).orElseGet(() -> Digest.of(task.result()).hex()),
-          "--result");
+    } else if (file.isPresent()) {
+      printRest(task, file.get(), "--result");
+    } else {
+      printRest(task, target -> target.write(task.result()), task.result().length, "--result");
     }
   }
 
-  /** On a terminal, it is no fault that a log drops colours and splits long lines. */
-  private boolean mustBeExact() {
-    return !(command.out() instanceof StandardOutput out)
-        || out.isRedirected()
-        || !notices.isEmpty();
+  private void printRest(Task task, NamedFile file, String option) {
+    FileTransfers files = fleet.client().files().of(task.id());
+    printRest(
+        task,
+        target -> files.stream(file, target, FileTransfers.Listener.NONE),
+        file.sizeBytes(),
+        option);
   }
 
-  private void requirePrinted(Task task, String digest, String option) {
-    if (!printed.has(digest)) {
-      throw new RefusedException(
-          "the printed lines differ from the standard output, which the log could not hold as it is; get it with 'mycelium task output %s %s'"
-              .formatted(task.id(), option));
-    }
+  private void printRest(Task task, StandardOutput.Source whole, long size, String option) {
+    printed.finish(
+        whole,
+        size,
+        !notices.isEmpty(),
+        "'mycelium task output %s %s'".formatted(task.id(), option));
   }
 
   private ResultPrinter printer() {

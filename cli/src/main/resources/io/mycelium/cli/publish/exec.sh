@@ -73,6 +73,22 @@ place_unsent() {
   done
 }
 
+# Prints those of the listed files that are still empty.
+find_unsent() {
+  while read -r _path; do
+    is_of_node "$_path" || [ ! -f "$_path" ] || [ -s "$_path" ] || printf '%s\0' "$_path"
+  done
+}
+
+# The command has not seen the real file, so its own must not replace that.
+refuse_unsent() {
+  while read -r _path; do
+    [ -f "$_out/work/$_path" ] || continue
+    rm -rf "$_out/work" "$_out/root"
+    fail "the command has written $_path, which was not sent to it: declare it in the rule"
+  done
+}
+
 # All inputs get one time, so that the order of the copies makes none of them look outdated.
 set_times() {
   [ ! -d "$_in/$1" ] ||
@@ -112,8 +128,22 @@ run() (
 
 # Logs line by line, so that short lines of the two streams stay apart.
 log() {
-  while read -r _line || [ -n "$_line" ]; do printf '%s%s\n' "$1" "$_line"; done >&2
+  while read -r _line || [ -n "$_line" ]; do printf '%s\n' "$_line"; done >&2
 }
+
+# Logs the first lines of a text, each with the position of its end, and a '?' if the log will
+# change it. The shell reads slowly, so that has limits. It would drop a zero byte, and the log
+# would let a return or a backspace overwrite the position.
+log_live() (
+  LC_ALL=C _end=0 _lines=20000 _zero=$(printf '\2') _controls=$(printf '\1-\10\13-\37\177')
+  # shellcheck disable=SC2046 # Without stdbuf, these are no words.
+  dd bs=256 count=$_lines 2>/dev/null | $(command -v stdbuf && echo -o0) tr '\0\r\b' '\2\1\1' 2>/dev/null |
+    while read -r _line && [ ${#_line} -le 4000 ] && [ $((_lines -= 1)) -ge 0 ]; do
+      case $_line in *"$_zero"*) break ;; *[$_controls]*) _mark='?' ;; *) _mark= ;; esac
+      printf '(live %s%s) %s\n' $((_end += ${#_line} + 1)) "$_mark" "$_line"
+    done >&2
+  cat >/dev/null
+)
 
 # A process such as that of >(gzip >x) may still write an output.
 await_others() {
@@ -168,6 +198,11 @@ describe() {
       find $_kind -type f -perm -100 -exec sh -c \
         'for file; do to=$0+x/${file#*/}; mkdir -p "${to%/*}" && mv "$file" "$to" || exit; done' $_kind {} + || exit
   done
+  # A listed folder may have been deleted at home since.
+  if [ -s folders ] && [ -f "$_in/unsent" ]; then
+    sed 's|^|work/|; s|/$||' "$_in/unsent" | grep -avxFf - folders >new
+    mv new folders || exit
+  fi
   [ -s folders ] || rm -f folders
 }
 
@@ -181,7 +216,7 @@ fi
 eval "set -- $_command"
 if [ "$_live" = true ]; then
   exec 5>&1
-  _status=$({ { { run "$@" 4>&- 5>&-; echo $? >&4; } 2>&1 >&3 3>&- | log ''; } 3>&1 | tee -a /dev/fd/5 | log '(live) '; } 4>&1)
+  _status=$({ { { run "$@" 4>&- 5>&-; echo $? >&4; } 2>&1 >&3 3>&- | log; } 3>&1 | tee -a /dev/fd/5 | log_live; } 4>&1)
 else
   run "$@"
   _status=$?
@@ -189,10 +224,12 @@ fi
 
 if [ -n "$_outputs$_logs" ]; then
   [ "$_status" != 0 ] || await_others
+  [ ! -f "$_in/unsent" ] || find_unsent <"$_in/unsent" | xargs -0 -r rm -f -- || exit
   for _pattern in $_logs; do collect "$_pattern"; done
   [ "$_status" != 0 ] || for _pattern in $_outputs; do
     collect "$_pattern" || fail "the command has not written the output $_pattern: correct the command or its --out"
   done
+  [ ! -f "$_in/unsent" ] || refuse_unsent <"$_in/unsent"
   describe
 fi
 [ "$_status" = 0 ] || echo "(exit status $_status)" >&2

@@ -125,6 +125,15 @@ final class OutputsTest {
   }
 
   @Test
+  void bringBack_ofAnUnchangedInput_keepsALocalDeletion() throws IOException {
+    NamedFile input = stored("work/tree/deleted", "outdated");
+
+    declaring("tree").bringBack(List.of(input), Set.of(input), true);
+
+    assertUntouched();
+  }
+
+  @Test
   void bringBack_besideAnUnchangedInputThatIsALink_leavesTheLink() throws IOException {
     Path link = Files.createSymbolicLink(work.resolve("tree/link"), Path.of("old"));
     NamedFile input = stored("work/tree/link", "old");

@@ -2,9 +2,14 @@ package io.mycelium.testbed.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.mycelium.testbed.Internals;
 import io.mycelium.testbed.support.WorkerFleet;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,6 +116,76 @@ final class EnginesEndToEnd {
   }
 
   @Test
+  void snakemake_findsTheFilesThatItsProfileReturns_andNoneIsReplacedUnseen() throws Exception {
+    terminal.run(
+        "covered",
+        QUICKLY
+            + """
+            mkdir extra && echo small >extra/small.txt && seq 300000 >extra/large.txt
+            cat >Snakefile <<'END'
+            FOUND = sorted(glob_wildcards("extra/{name}.txt").name)
+            rule a:
+                output: "a"
+                shell: "echo {FOUND} $(cat extra/small.txt) | tee extra/new >{output}; chmod -R u+rw extra"
+            rule b:
+                output: "b"
+                shell: "chmod u+rw extra/large.txt; echo more | tee -a extra/large.txt >{output}"
+            END
+            mycelium engine snakemake-profile profile -- --log extra
+            exits 1 snakemake --profile profile --keep-going a b
+            test "$(cat a)" = 'large small small'
+            cmp a extra/new
+            grep 'has written extra/large.txt, which was not sent' .snakemake/log/*.log
+            seq 300000 | cmp - extra/large.txt
+            """);
+  }
+
+  @Test
+  void status_outlastsAFailedList_andCromwellEndsAJobOnlyAtItsEnd() throws Exception {
+    String checkAlive = cromwellConfiguration().split("check-alive = \"", 2)[1].split("\"\n", 2)[0];
+    HttpServer node =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node.createContext("/", EnginesEndToEnd::answerWithTheStateInTheName);
+    node.start();
+    try {
+      terminal.run(
+          "scripted",
+          """
+          mkdir .mycelium-jobs && touch .mycelium-jobs/{running,other}.json
+          mycelium() { command mycelium "$@" --url http://127.0.0.1:%d; }
+          alive() { job_id=$1; %s; }
+          test "$(mycelium engine status running)" = running
+          test ! -e .mycelium-jobs/other.running
+          exits 0 alive running
+          exits 0 alive refused
+          exits 1 alive succeeded
+          """
+              .formatted(node.getAddress().getPort(), checkAlive));
+    } finally {
+      node.stop(0);
+    }
+  }
+
+  /** Refuses every request but those for the tasks "running" and "succeeded". */
+  private static void answerWithTheStateInTheName(HttpExchange exchange) throws IOException {
+    String name = exchange.getRequestURI().getPath().replace("/v1/tasks/", "");
+    boolean isKnown = name.matches("running|succeeded");
+    String body =
+        isKnown
+            ? "{'name': '%1$s', 'facts': {'state': '%1$s'}}".formatted(name)
+            : "{'error': {'code': 'forbidden', 'message': 'refused'}}";
+    try (exchange) {
+      exchange.sendResponseHeaders(isKnown ? 200 : 403, 0);
+      exchange.getResponseBody().write(body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static String cromwellConfiguration() throws IOException {
+    String page = Files.readString(Internals.home().resolve("docs/operating/engines.md"));
+    return page.split("```hocon\n", 2)[1].split("```", 2)[0];
+  }
+
+  @Test
   void snakemake_inASharedFolder_copiesNothing() throws Exception {
     String refusal =
         terminal.run(
@@ -129,11 +204,9 @@ final class EnginesEndToEnd {
 
   @Test
   void cromwell_withTheConfigurationOfTheManual_runsAScatter() throws Exception {
-    String page = Files.readString(Internals.home().resolve("docs/operating/engines.md"));
-    String configuration = page.split("```hocon\n", 2)[1].split("```", 2)[0];
     Files.writeString(
         Files.createDirectories(fleet.work().resolve("shared/cromwell")).resolve("fleet.conf"),
-        configuration.replace("--shared", "--shared --shell shell-here"));
+        cromwellConfiguration().replace("--shared", "--shared --shell shell-here"));
 
     terminal.run(
         "shared/cromwell",

@@ -29,7 +29,13 @@ final class ExecEndToEnd {
   void publishTheShell() throws Exception {
     verbs.done("up", "--detach", "--nodes", "1", "--advertise", fleet.address());
     var _ = fleet.join("worker");
-    verbs.done("release", "install-bundled", "pipelines", "--home", Internals.home().toString());
+    verbs.done(
+        "release",
+        "install-bundled",
+        "pipelines",
+        "security-services",
+        "--home",
+        Internals.home().toString());
     String output =
         terminal.run(
             "admin",
@@ -80,16 +86,18 @@ final class ExecEndToEnd {
             test "$(cat err run.log)" = "$(printf 'oops\\nwhy')" -a ! -e half
             mycelium exec -- seq 50000 | cmp - <(seq 50000)
             mycelium exec -- sh -c 'false | true; false; echo lenient'
-            mycelium exec --id live --live -- seq 3 | cmp - <(seq 3)
             mycelium exec --id live -- seq 3 | cmp - <(seq 3)
-            exits 255 mycelium exec --live -- printf %20000s x >long 2>err
-            grep 'the printed lines differ' err
-            exits 255 mycelium exec --live -- sh -c 'printf %20000s x; exit 3' >long 2>err
-            grep 'the printed lines differ.*--stdout' err
-            exits 3 mycelium exec --live -- sh -c 'seq 3; exit 3' >short
-            seq 3 | cmp - short
+            mycelium exec --id live --buffer -- seq 3 | cmp - <(seq 3)
+            for odd in %20000s 'a\\0b' 'a\\rb\\r' '\\033[1ma\\033[0m' '\\360\\237\\222' '\\n \\177' '\\303\\244\\t\\342\\200\\256'; do
+              mycelium exec -- printf "first\\n$odd\\nlast" 2>err | cmp - <(printf "first\\n$odd\\nlast")
+              test ! -s err
+            done
+            exits 3 mycelium exec -- sh -c 'seq 3; printf %20000s x; exit 3' >long
+            { seq 3; printf %20000s x; } | cmp - long
             mycelium config set tasks.erasable true
             exits 1 mycelium exec -- cat
+            exits 3 mycelium exec -- sh -c 'seq 3; printf end; exit 3' >short
+            { seq 3; printf end; } | cmp - short
             mycelium config set tasks.erasable false
             exits 127 mycelium exec -- no-such-tool
             exits 255 mycelium exec --time-limit 1s -- tail -f /dev/null
@@ -152,7 +160,7 @@ final class ExecEndToEnd {
         terminal.run(
             "signals",
             """
-            env --default-signal=INT mycelium exec --id stopped --live -- sh -c 'echo begun; echo noted >&2; tail -f /dev/null' >out 2>err &
+            env --default-signal=INT mycelium exec --id stopped -- sh -c 'echo begun; echo noted >&2; tail -f /dev/null' >out 2>err &
             eventually 'grep -qs begun out && grep -qs noted err'
             kill -INT $! && exits 130 wait $!
             mycelium wait task stopped --for state=cancelled
@@ -170,6 +178,67 @@ final class ExecEndToEnd {
             """);
 
     assertThat(output).contains("repeat the command with --id kept");
+  }
+
+  @Test
+  void output_ofACommandThatStartsAgain_isExactOrRefused() throws Exception {
+    String output =
+        terminal.run(
+            "again",
+            """
+            go='echo begun$0; test $MYCELIUM_ATTEMPT != 1 || tail -f /dev/null; echo ended'
+            mycelium exec --on node-1 -- sh -c "$go" '' >same &
+            same=$!
+            mycelium exec --on node-1 -- sh -c "${go/\\$0/\\$MYCELIUM_ATTEMPT}" >other &
+            eventually 'grep -qs begun same && grep -qs begun1 other'
+            mycelium down && mycelium up --detach
+            wait $same
+            printf 'begun\\nended\\n' | cmp - same
+            exits 255 wait $!
+            """);
+
+    assertThat(output).contains("the printed lines differ");
+  }
+
+  @Test
+  void each_afterAKillAndThroughARestart_isContinuedByTheSameCommand() throws Exception {
+    String output =
+        terminal.run(
+            "continued",
+            """
+            printf 'a\\nb\\nc\\n' >items
+            each=(exec --each-line items --parallel 2 --where door=open --out 'out/{}' -- sh -c 'echo $MYCELIUM_TASK >out/$0' {})
+            mycelium "${each[@]}" &
+            eventually 'mycelium get tasks --component shell --state submitted | grep -o "exec-[0-9a-f-]*-2 " >begun'
+            kill -KILL $! && exits 137 wait $!
+            mycelium "${each[@]}" 2>second &
+            eventually 'grep -qs continuing second'
+            mycelium restart
+            mycelium config set labels.door open --on node=node-1
+            wait $! || { cat second; false; }
+            test "$(cat out/b)" = $(cat begun) -a -s out/a -a -s out/c
+            mycelium "${each[@]}"
+            test "$(cat out/b)" != $(cat begun)
+            """);
+
+    assertThat(output).doesNotContain("continuing");
+  }
+
+  @Test
+  void securityPolicy_appliesAlsoToAnAdminsCommands() throws Exception {
+    String output =
+        terminal.run(
+            "policy",
+            """
+            echo "deny task no-commands: task.operation == 'mycelium.exec'" | mycelium policy set -
+            trap 'mycelium policy clear' EXIT
+            exits 255 mycelium exec -- true 2>err
+            exits 255 mycelium exec --reuse -- true 2>>err
+            exits 1 mycelium engine submit -- true 2>>err
+            cat err
+            """);
+
+    assertThat(output.lines().filter(line -> line.contains("rule 'no-commands'"))).hasSize(3);
   }
 
   @Test
