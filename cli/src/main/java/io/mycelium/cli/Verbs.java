@@ -48,7 +48,9 @@ public final class Verbs {
   public Ended execute(List<String> verb) {
     List<String> arguments = new ArrayList<>(verb);
     if (!WITHOUT_FLEET.contains(verb.getFirst())) {
-      arguments.addAll(List.of("--data", fleet.toString()));
+      // The words after -- are not the verb's own.
+      int end = verb.contains("--") ? verb.indexOf("--") : verb.size();
+      arguments.addAll(end, List.of("--data", fleet.toString()));
     }
     StringWriter output = new StringWriter();
     StringWriter errors = new StringWriter();

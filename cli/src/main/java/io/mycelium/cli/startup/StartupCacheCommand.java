@@ -73,6 +73,7 @@ public final class StartupCacheCommand implements Callable<Integer> {
       err.println("  they have exchanged components");
       try {
         runJob(fleet);
+        runCommand(fleet);
         err.println("  they have run a job");
       } catch (RunFailedException e) {
         // A machine that can't run programs still gains from the rest.
@@ -111,6 +112,18 @@ public final class StartupCacheCommand implements Callable<Integer> {
     String all = "--each=" + inputs + "/*";
     fleet.run("run", "copy", "main", some, node, "--timeout=600", outputs);
     fleet.run("run", "copy", "main", all, node, "--timeout=600", outputs + "-50", "--batch=50");
+  }
+
+  /** Runs an unsigned command, for which a workflow engine starts several JVMs. */
+  private static void runCommand(TemporaryFleet fleet) {
+    fleet.run("init", fleet.file("shell").toString(), "--shell");
+    fleet.run("publish", fleet.file("shell").toString());
+    String work = "--workdir=" + fleet.file("copy");
+    String node = "--on=" + TemporaryFleet.NODE;
+    fleet.run(
+        "exec", "--id=one", node, work, "--in=main.sh", "--out=a", "--", "cp", "main.sh", "a");
+    fleet.run("exec", "--id=two", node, work, "--", "echo", "done");
+    fleet.run("engine", "status", "two");
   }
 
   /** Runs two releases, so that the first node both downloads from its peer and uploads to it. */
