@@ -21,6 +21,7 @@ import io.mycelium.benchmarks.node.HealBench;
 import io.mycelium.benchmarks.node.JoinBench;
 import io.mycelium.benchmarks.node.StartBench;
 import io.mycelium.benchmarks.node.WorkersBench;
+import io.mycelium.benchmarks.program.ExecBench;
 import io.mycelium.benchmarks.program.FilesBench;
 import io.mycelium.benchmarks.program.ImageBench;
 import io.mycelium.benchmarks.program.PipelineBench;
@@ -79,6 +80,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new JobsBench(program))
         .addSubcommand(new FilesBench())
         .addSubcommand(new PipelineBench())
+        .addSubcommand(new ExecBench())
         .addSubcommand(new ServiceBench(program))
         .addSubcommand(new JoinBench())
         .addSubcommand(new WorkersBench(program))

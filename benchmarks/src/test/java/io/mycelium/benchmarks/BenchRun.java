@@ -24,7 +24,7 @@ public final class BenchRun {
   /** Rows that count faults, which no machine excuses. */
   private static final String FAULTS =
       "leaked class loaders|failed calls|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain"
-          + "|leases ended before the restart|failed requests during .*|.*: work repeated";
+          + "|leases ended before the restart|failed requests during .*|.*: work repeated|JVMs kept by waiting jobs";
 
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =

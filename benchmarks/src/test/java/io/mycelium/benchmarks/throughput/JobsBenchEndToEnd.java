@@ -33,6 +33,13 @@ final class JobsBenchEndToEnd {
   }
 
   @Test
+  void exec_timesCommandsAndSnakemakesJobs(@TempDir Path temp) throws Exception {
+    assertThat(new BenchRun(temp).rows("exec --jobs 2 --waiting 3 --seconds 15"))
+        .extracting(Row::metric)
+        .contains("exec -- true", "jobs, by Snakemake", "polling of waiting jobs");
+  }
+
+  @Test
   void jobs_comparesAJobWithSingleTasks(@TempDir Path temp) throws Exception {
     assertThat(new BenchRun(temp).rows("jobs --items 50"))
         .extracting(Row::metric)
