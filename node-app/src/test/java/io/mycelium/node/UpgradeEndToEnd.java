@@ -171,6 +171,43 @@ final class UpgradeEndToEnd {
     founder.done("down");
   }
 
+  @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void shell_isRefused_untilNoNodeOfTheLastReleaseIsLeft() throws Exception {
+    Machine member = members.getFirst();
+    String shell = temp.resolve("shell").toString();
+    String today = Program.HOME.resolve("mycelium").toString();
+    execute(List.of(today, "init", shell, "--shell"));
+    founder.installed = buildRelease();
+    member.installed = founder.installed;
+    String journal = CassandraServer.shared().newAddress();
+    Files.createDirectories(founder.directory.data());
+    founder.done("journal init " + journal);
+    founder.done("up --journal %s --advertise %s --detach".formatted(journal, founder.address));
+    Path token = Files.writeString(temp.resolve("token"), founder.done("join-token create"));
+    member.done(
+        "join https://%s:7480 --token-file %s --name %s --advertise %s --detach"
+            .formatted(founder.address, token, member.node, member.address));
+
+    assertThatThrownBy(() -> founder.done("publish " + shell))
+        .hasMessageContaining("unsigned-commands");
+    founder.installed = Program.HOME;
+    assertThatThrownBy(() -> founder.done("publish " + shell))
+        .hasMessageContainingAll("on every node", founder.node, member.node);
+    founder.done("restart");
+    eventually(
+        () ->
+            assertThatThrownBy(() -> founder.done("publish " + shell))
+                .hasMessageContainingAll("on every node", member.node));
+
+    member.installed = Program.HOME;
+    member.done("restart");
+    eventually(() -> founder.done("publish " + shell));
+    String data = "--data=" + founder.directory.data();
+    assertThat(execute(List.of(today, "exec", data, "--on", member.node, "--", "echo", "ran")))
+        .isEqualTo("ran\n");
+  }
+
   private Path buildRelease() throws IOException, InterruptedException {
     String script = Program.HOME.resolve("compatibility/build-release").toString();
     return Path.of(execute(List.of(script, RELEASE_COMMIT)).strip());
