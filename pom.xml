@@ -104,7 +104,7 @@
 
     <test.fork.seconds>2700</test.fork.seconds>
     <!-- The flags of the shipped node, so that tests run what users run. -->
-    <test.jvm.flags>-Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -XX:MarkSweepDeadRatio=0 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching</test.jvm.flags>
+    <test.jvm.flags>-Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -XX:MarkSweepDeadRatio=0 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.01 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA*::*,0.01 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching</test.jvm.flags>
     <!-- The C2 compiler would take half of a short run's processor time. With 20 times its usual thresholds it still
          compiles hashing and other hot code, which C1 alone runs far slower. -->
     <test.jvm.compiler>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000</test.jvm.compiler>

@@ -103,7 +103,7 @@ public record JobState(
   }
 
   private Stream<JobEvent.ItemRetried> retries() {
-    return Stream.ofNullable(itemRetries).flatMap(List::stream);
+    return itemRetries == null ? Stream.empty() : itemRetries.stream();
   }
 
   /** The cause of the retry of an open item, if a user has asked for that of this item alone. */

@@ -46,10 +46,8 @@ public final class FilesBench implements Callable<Integer> {
       names = "--cases",
       paramLabel = "FLEET:FILES[:BATCH]",
       split = ",",
-      defaultValue =
-          "one:2000,three:2000,worker:2000,distant:2000,one:20000",
-      description =
-          "The fleets, numbers of files and sizes of groups (default: ${DEFAULT-VALUE}).")
+      defaultValue = "one:2000,three:2000,worker:2000,distant:2000,one:20000",
+      description = "The fleets, numbers of files and sizes of groups (default: ${DEFAULT-VALUE}).")
   private List<String> cases = new ArrayList<>();
 
   @Option(names = "--no-baselines", description = "Leaves out GNU parallel and xargs.")

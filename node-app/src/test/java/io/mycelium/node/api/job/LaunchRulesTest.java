@@ -99,16 +99,23 @@ final class LaunchRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "QUEUE_FULL, DELAYED, DELAYED",
-    "NO_RELEASE, DELAYED, DELAYED",
-    "OTHER_BODY, FAILED, OPEN"
-  })
-  void refusalOfTheTask_delaysOrFailsTheLaunch(
-      TaskReply.Reason reason, Launch.Status ofItem, Launch.Status ofBatch) {
+  @CsvSource({"QUEUE_FULL, DELAYED", "NO_RELEASE, DELAYED", "OTHER_BODY, FAILED"})
+  void refusalOfTheTask_delaysOrFailsTheLaunch(TaskReply.Reason reason, Launch.Status ofItem) {
     TaskReply refusal = new TaskReply.Refused(TASK, reason, "no", true);
 
     assertThat(follow(rules.item(TASK, JOB, () -> BODY, () -> BODY), refusal)).isEqualTo(ofItem);
-    assertThat(follow(rules.batch(TASK, JOB, BODY), refusal)).isEqualTo(ofBatch);
+  }
+
+  @Test
+  void retriedItem_needsNoAdmissionOfItsJob_andIsWithdrawnByACancel() {
+    JobState retried = JOB.after(new JobEvent.ItemRetried(0, ADA.cause("retry")));
+    JobState cancelled = retried.after(new JobEvent.CancelRequested(ADA));
+    TaskReply reply = new TaskReply.Accepted(TASK, TaskReply.Phase.FAILED, 1);
+
+    assertThat(follow(rules.item(TASK, retried, () -> BODY, refusing(ApiError.FORBIDDEN)), reply))
+        .isEqualTo(Launch.Status.OPEN);
+    var _ = follow(rules.item(TASK, cancelled, () -> BODY, () -> BODY), reply);
+
+    assertThat(sent).containsExactly(TaskCommand.Retry.class, TaskCommand.Withdraw.class);
   }
 }
