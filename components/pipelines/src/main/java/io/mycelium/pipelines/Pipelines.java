@@ -61,7 +61,7 @@ public final class Pipelines implements Component {
 
   private static Map<String, Object> check(Request request, Fleet fleet) {
     Runner runner = new Runner(request, fleet, true, _ -> "");
-    runner.warnOfClashes();
+    runner.checkClashes();
     return Map.of(
         "name",
         request.pipeline().name(),

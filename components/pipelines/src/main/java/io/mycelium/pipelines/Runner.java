@@ -140,15 +140,15 @@ final class Runner {
           Source.gather(
               request.outputs().stream().filter(source -> upstream.isWhole(source.step())).toList(),
               upstream::outputsOf);
-      warnOfClashes();
+      checkClashes();
     }
   }
 
-  /** Warns of the clashes that are likely among the outputs of steps that have not run. */
-  void warnOfClashes() {
+  /** Refuses clashes among the outputs of steps that have not run, and warns of possible ones. */
+  void checkClashes() {
     Stream.concat(
             steps.values().stream().map(run -> run.step.files()), Stream.of(request.outputs()))
-        .flatMap(sources -> LikelyClashes.in(sources, upstream).stream())
+        .flatMap(sources -> EarlyClashes.check(sources, upstream).stream())
         .forEach(warnings::addGuess);
   }
 

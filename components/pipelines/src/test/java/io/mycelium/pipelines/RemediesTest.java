@@ -2,6 +2,7 @@ package io.mycelium.pipelines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mycelium.api.TaskFailedException;
@@ -16,6 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes the spelling that an error advises from its message, applies it, and checks the result. */
 final class RemediesTest {
+  private static final Map<String, Object> DRY = Map.of("dry-run", true);
+
   /** Only the sample {@code a} gets the file {@code ok}, and only {@code b} a large output. */
   private static final String SAMPLES =
       """
@@ -198,25 +201,41 @@ final class RemediesTest {
       quoteCharacter = '`',
       textBlock =
           """
-          c/a | [a, b]                 | *.txt | a and b both give the outputs of c/a
-          c/b | [a, b]                 | x     | a and b both give 'x'
-          c/b | [a/x, b/x]             | *.txt | a and b both give 'x'
-          c/b | [a/x, b]               | x     | a and b both give 'x'
+          c/a | [a, b]       | x
+          c/b | [a, b]       | x
+          c/b | [a/*, b]     | x
+          c/b | [a/x, b/x]   | *.txt
+          c/b | [a/x, b]     | x
           """)
-  void dryRun_warnsOfALikelyClash_untilItsAdviceIsFollowed(
-      String second, String outputs, String declared, String warning) {
-    String steps =
-        "steps: {a: {run: c/a, with: {x: 1}}, b: {run: %s, with: {x: 2}}}\nstrict: true\noutputs: "
-            .formatted(second);
+  void dryRun_failsForAClashAsTheRunDoes_untilItsAdviceIsFollowed(
+      String second, String outputs, String declared) {
+    String steps = twoSteps(second);
     FakeSteps fleet = Runs.fleet(1);
     fleet.declaredOutputs = List.of(declared);
-    Map<String, Object> dry = Map.of("dry-run", true);
+    String ofRun = catchThrowable(() -> Runs.run(steps + outputs, Runs.fleet(1))).getMessage();
 
-    assertThat(Runs.run(steps + outputs, dry, fleet).warnings())
+    assertThatThrownBy(() -> Runs.run(steps + outputs, DRY, fleet))
+        .hasMessageContaining("two files would be named 'x'")
+        .hasMessage(ofRun);
+    assertThat(Runs.run(steps + outputs.replace(", ", ", b: "), DRY, fleet).warnings()).isEmpty();
+  }
+
+  private static String twoSteps(String second) {
+    return "steps: {a: {run: c/a, with: {x: 1}}, b: {run: %s, with: {x: 2}}}\nstrict: true\noutputs: "
+        .formatted(second);
+  }
+
+  @Test
+  void dryRun_warnsOfOneOperationWithUnknownNames_untilItsAdviceIsFollowed() {
+    String steps = twoSteps("c/a");
+    FakeSteps fleet = Runs.fleet(1);
+    fleet.declaredOutputs = List.of("*.txt");
+
+    assertThat(Runs.run(steps + "[a, b]", DRY, fleet).warnings())
         .singleElement()
         .asString()
-        .contains("line 3", warning, "as in 'outputs: [..., b: b");
-    assertThat(Runs.run(steps + outputs.replace(", ", ", b: "), dry, fleet).warnings()).isEmpty();
+        .contains("line 3", "a and b both give the outputs of c/a", "as in 'outputs: [..., b: b");
+    assertThat(Runs.run(steps + "[a, b: b]", DRY, fleet).warnings()).isEmpty();
   }
 
   @Test
