@@ -89,8 +89,15 @@ public record AttemptSpec(
    * @param lostAfter how long the task waits for it; null for the default
    */
   public record Adoption(boolean resumes, Duration continuation, @Nullable Duration lostAfter) {
-    /** The program is killed when its node's lease ends. */
-    public static final Adoption NEVER = new Adoption(false, Duration.ZERO, Duration.ZERO);
+    /** The program is killed when its node's lease and this continuation have ended. */
+    public static Adoption never(Duration continuation) {
+      return new Adoption(false, continuation, Duration.ZERO);
+    }
+
+    /** Whether no later JVM takes the program over. */
+    public boolean isNever() {
+      return !resumes && Duration.ZERO.equals(lostAfter);
+    }
   }
 
   /** The further items of a batch. */

@@ -140,7 +140,7 @@ final class SimulatedSlots implements Slots {
         process.world.safety.starts(holder, process);
         AttemptSpec.Adoption terms = spec.options().adoption();
         if (terms != null
-            && !terms.equals(AttemptSpec.Adoption.NEVER)
+            && !terms.isNever()
             && !process.restarting
             && process.world.keptWork.components.contains(wanted.component().value())) {
           String token = process.machine.programs.start(holder, process, terms);

@@ -185,7 +185,7 @@ final class HostedSlots implements Bundles, Slots, SlotTasks {
     }
     LeaseHolder holder = new LeaseHolder(attempt.task(), attempt.attempt());
     AttemptSpec.Adoption terms = attempt.options().adoption();
-    if (terms != null && !terms.equals(AttemptSpec.Adoption.NEVER)) {
+    if (terms != null && !terms.isNever()) {
       String token = pausedTokens.remove(holder);
       if (token == null) {
         token = UUID.randomUUID().toString();

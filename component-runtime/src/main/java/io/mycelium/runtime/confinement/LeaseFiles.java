@@ -87,7 +87,8 @@ public record LeaseFiles(Path folder) {
     return ofSupervisors(pid).toFile().length() > 0;
   }
 
-  private Path ofSupervisors(long pid) {
+  /** The file with that lease. */
+  public Path ofSupervisors(long pid) {
     return folder.resolve(pid + ".uptime");
   }
 

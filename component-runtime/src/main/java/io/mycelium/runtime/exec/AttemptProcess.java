@@ -4,13 +4,17 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.confinement.ProcessUsage;
 import io.mycelium.runtime.supervisor.AttemptRecord;
+import io.mycelium.runtime.supervisor.LeaseGuard;
+import io.mycelium.runtime.supervisor.ProcessId;
 import io.mycelium.runtime.supervisor.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +61,8 @@ final class AttemptProcess {
   private final Linger linger;
   private final AttemptRecord.Marks marks;
   private Optional<ProcessHandle> init = Optional.empty();
+  private Optional<LeaseGuard> guard = Optional.empty();
+  private boolean outlastedLease;
 
   /**
    * How long other processes may outlast the program, as a {@code tee} does to finish its work.
@@ -137,14 +143,40 @@ final class AttemptProcess {
     Spawned spawned =
         spawn(slot, attempt, folders, new Launch(line, input, supervision.isPresent()));
     LimitedProcess limited = spawned.limited();
-    return new AttemptProcess(
-        slot,
-        supervision.isPresent()
-            ? new SupervisedProcess(supervision.get(), spawned.marks(), limited.process())
-            : new ProgramProcess.Child(slot, limited),
-        limited.held(),
-        linger(slot, attempt),
-        spawned.marks());
+    AttemptProcess started =
+        new AttemptProcess(
+            slot,
+            supervision.isPresent()
+                ? new SupervisedProcess(supervision.get(), spawned.marks(), limited.process())
+                : new ProgramProcess.Child(slot, limited),
+            limited.held(),
+            linger(slot, attempt),
+            spawned.marks());
+    if (supervision.isEmpty() && !attempt.isCheck()) {
+      started.guard(attempt, limited.process().pid());
+    }
+    return started;
+  }
+
+  private void guard(AttemptSpec attempt, long pid) throws IOException {
+    Adoptable node = attempt.adoptable();
+    AttemptSpec.Adoption terms = attempt.options().adoption();
+    if (node == null || terms == null) {
+      return;
+    }
+    try {
+      guard =
+          LeaseGuard.start(
+              new LeaseFiles(node.leases()), terms.continuation(), marks.mark(), ProcessId.of(pid));
+    } catch (IOException e) {
+      var _ = end();
+      throw e;
+    }
+  }
+
+  /** Whether its guard has killed it, so that its exit status says nothing. After {@link #end}. */
+  boolean outlastedLease() {
+    return outlastedLease;
   }
 
   /** Starts a program, or with a line without words a {@link SharedSandbox}. */
@@ -408,6 +440,8 @@ final class AttemptProcess {
       }
       held.kill();
       return tree.end(process.handle(), slot.node().processes().kill()).join();
+    } finally {
+      outlastedLease = guard.map(LeaseGuard::end).orElse(false);
     }
   }
 }

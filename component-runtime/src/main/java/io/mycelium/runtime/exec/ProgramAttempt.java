@@ -69,6 +69,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile boolean outOfRoom;
   private @Nullable AttemptUsage usage;
   private boolean hasUsedState;
+  private boolean outlastedLease;
   private boolean hasSecrets;
   private SecretMask mask = SecretMask.NONE;
 
@@ -132,7 +133,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     HiddenInput state = hasUsedState ? HiddenInput.STATE : null;
     // Only a program in a sandbox is ever adopted.
     HiddenInput hidden = slot.sandbox() == null && !resumes ? HiddenInput.MACHINE : state;
-    boolean lost = supervision.filter(Supervision::isLost).isPresent();
+    boolean lost = outlastedLease || supervision.filter(Supervision::isLost).isPresent();
     return new AttemptResult(
         end, FailureCode.OPERATION_FAILED, usage, hidden, outOfRoom, lost, List.of(), null);
   }
@@ -320,6 +321,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
       usage = meter.usage(adopted.map(folder -> folder.report().ran()));
       left = child.end();
       drained = child.process().drain(output, slot.node().processes().kill());
+    }
+    if (child.outlastedLease()) {
+      outlastedLease = true;
+      throw new AttemptException(
+          "program-failed", "the program can't go on: its node had no lease");
     }
     output.check();
     measured.checkKernel(child.held());

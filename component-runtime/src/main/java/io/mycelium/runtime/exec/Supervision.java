@@ -46,10 +46,17 @@ final class Supervision {
             node ->
                 attempt.resumes()
                     || (slot.sandbox() != null
+                        && !continuesWithoutAdoption(attempt)
                         && Supervisor.IS_AVAILABLE
                         && new LeaseFiles(node.leases())
                             .servesSupervisors(ProcessHandle.current().pid())))
         .map(node -> new Supervision(slot, attempt, node));
+  }
+
+  /** A supervisor would end such a program with the lease, so it gets a guard instead. */
+  private static boolean continuesWithoutAdoption(AttemptSpec attempt) {
+    AttemptSpec.Adoption terms = Objects.requireNonNull(attempt.options().adoption());
+    return terms.isNever() && terms.continuation().isPositive();
   }
 
   Executor threads() {
@@ -102,7 +109,7 @@ final class Supervision {
   }
 
   private boolean isNeverAdopted() {
-    return AttemptSpec.Adoption.NEVER.equals(attempt.options().adoption());
+    return Objects.requireNonNull(attempt.options().adoption()).isNever();
   }
 
   private Map<String, Object> watcherVariables(long maxStdoutBytes) {

@@ -80,12 +80,13 @@ final class RunnerMessages {
         : new AttemptFiles(ListedFiles.files(result.outputs()), log);
   }
 
-  /** A program that nobody adopts is supervised too, so that it ends while its node hangs. */
+  /** A program that nobody adopts is watched too, so that it ends while its node hangs. */
   private static AttemptSpec.@Nullable Adoption adoption(RunnerCommand.Start start) {
     AdoptionTerms terms = start.adoption();
     if (terms == null) {
-      boolean outlivesLease = start.offlineMs() > 0 || start.continueMs() > 0;
-      return start.batch() || outlivesLease ? null : AttemptSpec.Adoption.NEVER;
+      return start.batch() || start.offlineMs() > 0
+          ? null
+          : AttemptSpec.Adoption.never(Duration.ofMillis(start.continueMs()));
     }
     return new AttemptSpec.Adoption(
         terms.resume() != null, Duration.ofMillis(start.continueMs()), terms.lostAfter());
