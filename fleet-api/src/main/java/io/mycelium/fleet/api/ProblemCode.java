@@ -15,6 +15,8 @@ public enum ProblemCode {
   AUDIT_ALARM,
   /** Schedules, webhooks, workers and tokens wait after a restore. */
   RESTORE_HELD,
+  /** A node stays out of the cluster, because it reaches some members but not another. */
+  LINK_DOWN,
   /** A node is lost or unreachable. */
   NODE_DOWN,
   /** A node runs, but takes no tasks. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,10 @@ public final class ClusterFormation {
     ClusterRecord before = last;
     // A failed read restarts the wait: the members could not write either.
     last = null;
+    long began = nanos.getAsLong();
     Records.Read<ClusterRecord> read = records.get(NAME).orElse(null);
+    // Nor could they while a read hung, as it does until a standby takes over.
+    unchangedSince += nanos.getAsLong() - began;
     if (read == null) {
       return form(null);
     }
@@ -81,6 +85,23 @@ public final class ClusterFormation {
                 .filter(address -> !address.equals(listening(self)))
                 .toList())
         .filter(seeds -> !seeds.isEmpty());
+  }
+
+  /**
+   * Restarts the wait before this node forms a cluster, because a member has answered it. After an
+   * outage of the store, the members may write the record later than this node reads it.
+   */
+  public void heardMember() {
+    unchangedSince = nanos.getAsLong();
+  }
+
+  /** The ids of the nodes that the last step has found at these addresses. */
+  public List<String> nodesAt(List<MemberAddress> addresses) {
+    return Stream.ofNullable(last)
+        .flatMap(record -> record.seeds().stream())
+        .filter(seed -> addresses.contains(listening(seed)))
+        .map(ClusterRecord.Seed::node)
+        .toList();
   }
 
   private static MemberAddress listening(ClusterRecord.Seed seed) {

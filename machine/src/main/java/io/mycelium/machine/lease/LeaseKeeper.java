@@ -5,16 +5,19 @@ import io.mycelium.runtime.confinement.LeaseFiles;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,8 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Renews the lease of this node while a majority answers, and halts the JVM when the lease expires
- * or the node is downed. Only a halt stops a task in the node's JVM for certain. It runs on a
- * thread of its own, which busy dispatchers can't delay.
+ * or the node is downed. A member that gives way in a {@link Split} must be answered by its rivals
+ * too, so that its lease ends before they remove it. Only a halt stops a task in the node's JVM for
+ * certain. It runs on a thread of its own, which busy dispatchers can't delay.
  */
 public final class LeaseKeeper {
   /** The exit code of a node that has lost its lease. */
@@ -42,6 +46,11 @@ public final class LeaseKeeper {
   /** An instant on a clock without this process's pauses, on the machine's, and as time of day. */
   private record Moment(long runningNanos, long machineNanos, long wallMs) {
     static final Comparator<Moment> ORDER = Comparator.comparingLong(Moment::runningNanos);
+
+    Moment plus(Duration time) {
+      return new Moment(
+          runningNanos + time.toNanos(), machineNanos + time.toNanos(), wallMs + time.toMillis());
+    }
   }
 
   private final ActorSystem<?> system;
@@ -49,6 +58,7 @@ public final class LeaseKeeper {
   private final LeaseFile file;
   private final LongSupplier runningNanos;
   private final Duration length;
+  private final SplitResolver resolver;
 
   /** For each member, when the last probe that it answered was sent. */
   private final Map<UniqueAddress, Moment> answered = new ConcurrentHashMap<>();
@@ -72,6 +82,7 @@ public final class LeaseKeeper {
     this.file = new LeaseFile(system, node, files);
     this.runningNanos = runningNanos;
     this.length = LeaseRules.length(system.settings().config());
+    this.resolver = new SplitResolver(system);
   }
 
   /**
@@ -137,14 +148,31 @@ public final class LeaseKeeper {
     boolean hasLeft =
         status.equals(MemberStatus.exiting()) || status.equals(MemberStatus.removed());
     Moment contact = hasLeft ? now : lastMajority(now);
-    long leftNanos = length.toNanos() - (now.runningNanos() - contact.runningNanos());
-    if (leftNanos <= 0) {
-      halt("no majority of the cluster has answered it for %d s".formatted(length.toSeconds()));
+    requireLease(
+        now,
+        contact,
+        () -> "no majority of the cluster has answered it for %d s".formatted(length.toSeconds()));
+    for (UniqueAddress rival :
+        hasLeft ? Set.<UniqueAddress>of() : resolver.tick(now.machineNanos())) {
+      Moment last = answered.getOrDefault(rival, now).plus(resolver.delay());
+      requireLease(
+          now, last, () -> "it has no link to %s, and gives way".formatted(rival.address()));
+      contact = Collections.min(List.of(contact, last), Moment.ORDER);
     }
     contactNanos = contact.machineNanos();
     contactMs = contact.wallMs();
     fence.release();
-    file.write(now.machineNanos() + leftNanos, contactNanos);
+    file.write(now.machineNanos() + leftNanos(now, contact), contactNanos);
+  }
+
+  private long leftNanos(Moment now, Moment contact) {
+    return length.toNanos() - (now.runningNanos() - contact.runningNanos());
+  }
+
+  private void requireLease(Moment now, Moment contact, Supplier<String> reason) {
+    if (leftNanos(now, contact) <= 0) {
+      halt(reason.get());
+    }
   }
 
   private Moment lastMajority(Moment now) {

@@ -37,7 +37,7 @@ final class LeaseRules {
     Duration removal =
         config
             .getDuration("pekko.cluster.failure-detector.acceptable-heartbeat-pause")
-            .plus(config.getDuration("pekko.cluster.split-brain-resolver.stable-after"));
+            .plus(SplitResolver.stableAfter(config));
     Duration quarter = removal.dividedBy(4);
     return removal.minus(quarter.compareTo(MARGIN) < 0 ? quarter : MARGIN);
   }

@@ -8,8 +8,10 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.warden.MemberAddress;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.MemoryRecords;
+import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,48 @@ final class ClusterFormationTest {
     assertThat(first.asCandidate()).isEqualTo(FORMS);
     assertThat(first.asMember(List.of(start(1, 1), start(2, 2), start(3, 3)))).isTrue();
     return first;
+  }
+
+  @Test
+  void read_thatHangs_isNoSilenceOfTheMembers() {
+    var _ = cluster();
+    SharedRecords hanging =
+        new SharedRecords() {
+          @Override
+          public Map<String, String> all(String kind) {
+            return store.all(kind);
+          }
+
+          @Override
+          public String get(String kind, String name) {
+            pass(ClusterFormation.SILENCE);
+            return store.get(kind, name);
+          }
+
+          @Override
+          public boolean swap(String kind, String name, String expected, String next) {
+            return store.swap(kind, name, expected, next);
+          }
+        };
+    ClusterFormation waiting = new ClusterFormation(hanging, start(3, 4), () -> now);
+
+    assertThat(waiting.asCandidate()).isEqualTo(joins(1, 2));
+    assertThat(waiting.asCandidate()).isEqualTo(joins(1, 2));
+  }
+
+  @Test
+  void candidate_thatHearsAMember_formsNoClusterBesideIt() {
+    var _ = cluster();
+    ClusterFormation waiting = node(start(3, 4));
+    assertThat(waiting.asCandidate()).isEqualTo(joins(1, 2));
+
+    pass(ClusterFormation.SILENCE);
+    waiting.heardMember();
+    assertThat(waiting.asCandidate()).isEqualTo(joins(1, 2));
+    assertThat(waiting.nodesAt(joins(2).orElseThrow())).containsExactly("id-2");
+
+    pass(ClusterFormation.SILENCE);
+    assertThat(waiting.asCandidate()).isEqualTo(FORMS);
   }
 
   @Test

@@ -6,17 +6,21 @@ import io.mycelium.cluster.ClusterProfile;
 import io.mycelium.cluster.MemberCheck;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.ProvenDeath;
+import io.mycelium.machine.lease.SplitResolver;
 import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.MemberAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -30,6 +34,7 @@ import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.SelfUp;
 import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.pattern.Patterns;
 
 /** A node's membership in the cluster: it listens, joins, removes dead members, and leaves. */
 public final class BasicNetworking implements AutoCloseable {
@@ -51,7 +56,7 @@ public final class BasicNetworking implements AutoCloseable {
     this.tls = new MutualTls(settings.identity(), admitted);
     Config config =
         OldestVersionCheck.settings(settings.operator().resolveSibling(""))
-            .withFallback(settings.config());
+            .withFallback(SplitResolver.settings(settings.config()));
     this.system =
         ActorSystem.create(
             SpawnProtocol.create(),
@@ -116,13 +121,33 @@ public final class BasicNetworking implements AutoCloseable {
     if (seeds.isEmpty()) {
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     } else {
-      List<Address> addresses =
-          seeds.stream()
-              .map(seed -> new Address(PROTOCOL, ClusterProfile.SYSTEM, seed.host(), seed.port()))
-              .toList();
-      cluster.manager().tell(new JoinSeedNodes(addresses));
+      cluster
+          .manager()
+          .tell(new JoinSeedNodes(seeds.stream().map(BasicNetworking::pekko).toList()));
     }
     return up;
+  }
+
+  private static Address pekko(MemberAddress member) {
+    return new Address(PROTOCOL, ClusterProfile.SYSTEM, member.host(), member.port());
+  }
+
+  /** Completes with whether a node at this address has answered within the limit. */
+  CompletableFuture<Boolean> answers(MemberAddress member, Duration limit) {
+    return finds(pekko(member) + "/system/cluster", limit);
+  }
+
+  /** The same for a node that is up, and so has started its shards. */
+  CompletableFuture<Boolean> answersAsMember(MemberAddress member, Duration limit) {
+    return finds(pekko(member) + "/system/sharding", limit);
+  }
+
+  private CompletableFuture<Boolean> finds(String actor, Duration limit) {
+    var target = system.classicSystem().actorSelection(actor);
+    return Patterns.ask(target, new Identify(0), limit)
+        .handle(
+            (answer, _) -> answer instanceof ActorIdentity found && found.getActorRef().isPresent())
+        .toCompletableFuture();
   }
 
   /** Removes the member whose process a warden has reported dead. */

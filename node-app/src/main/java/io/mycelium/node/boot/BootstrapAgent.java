@@ -7,6 +7,7 @@ import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.Expulsion;
@@ -31,11 +32,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * the warden's commands.
  */
 public final class BootstrapAgent implements RunningNode {
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapAgent.class);
 
   private final BasicNetworking networking;
@@ -139,16 +140,15 @@ public final class BootstrapAgent implements RunningNode {
     Optional<MachineWiring> machine = Optional.empty();
     if (address.isAdvertised()) {
       machine = Optional.of(new MachineWiring(fleet, settings, networking, revoked));
-      machine.get().start(ended, lasting);
-      String others = "of the other machines, which must reach it at " + address.ip();
-      StartWait.during(
-          fleet.node(order.name()),
-          () ->
-              "it has not joined the cluster %s; check the network between them".formatted(others),
-          () -> awaitUp(networking, networking.whenUp(), others));
+      ClusterKeeper keeper = machine.get().start(ended, lasting);
+      awaitMachines(networking, keeper, fleet.node(order.name()), address);
       refuseTwin(networking, order.name(), lasting);
     } else {
-      awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
+      awaitUp(
+          startLimit(networking),
+          networking.join(order.seeds()),
+          "at " + order.seeds(),
+          () -> false);
     }
     watch.ifPresent(JournalWatch::start);
     Expulsion expulsion =
@@ -200,25 +200,48 @@ public final class BootstrapAgent implements RunningNode {
 
   private static void refuseTwin(
       BasicNetworking networking, String name, Consumer<String> lasting) {
-    Optional<String> refusal = Twins.refusal(networking.system(), name);
+    Optional<String> refusal = Twins.refusal(networking, name);
     if (refusal.isPresent()) {
       lasting.accept(refusal.get());
       throw new WardenException(refusal.get());
     }
   }
 
-  private static void awaitUp(BasicNetworking networking, CompletionStage<Void> up, String which) {
-    Duration limit = NodeSettings.from(networking.system().settings().config()).startLimit();
-    try {
-      up.toCompletableFuture().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof TimeoutException) {
+  private static void awaitMachines(
+      BasicNetworking networking, ClusterKeeper keeper, Path node, NodeAddress address) {
+    String others = "of the other machines, which must reach it at " + address.ip();
+    String unjoined =
+        "it has not joined the cluster %s; check the network between them".formatted(others);
+    StartWait.during(
+        node,
+        () -> keeper.badLink().orElse(unjoined),
+        () ->
+            awaitUp(
+                startLimit(networking),
+                networking.whenUp(),
+                others,
+                () -> keeper.badLink().isPresent()));
+  }
+
+  private static Duration startLimit(BasicNetworking networking) {
+    return NodeSettings.from(networking.system().settings().config()).startLimit();
+  }
+
+  /** The limit begins anew while the node stays out on purpose, where a restart would not help. */
+  static void awaitUp(
+      Duration limit, CompletionStage<Void> up, String which, BooleanSupplier staysOut) {
+    Deadline deadline = Deadline.after(limit);
+    while (!up.thenApply(_ -> true)
+        .toCompletableFuture()
+        .completeOnTimeout(false, LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)
+        .join()) {
+      if (staysOut.getAsBoolean()) {
+        deadline = Deadline.after(limit);
+      } else if (deadline.isOver()) {
         throw new WardenException(
             "the node did not join the cluster %s within %s (mycelium.start-limit)"
-                .formatted(which, limit),
-            e);
+                .formatted(which, limit));
       }
-      throw e;
     }
   }
 

@@ -104,8 +104,9 @@ final class MachineWiring {
    * Waits for the journal, however long that takes, and then begins to join the cluster.
    *
    * @param lasting is called with the reason why the node can't run until an operator acts
+   * @return the keeper that joins the cluster
    */
-  void start(Consumer<String> ended, Consumer<String> lasting) {
+  ClusterKeeper start(Consumer<String> ended, Consumer<String> lasting) {
     awaitRoster(lasting);
     networking.tls().refuseWorkers(id -> known.isRefused(new NodeId(id)));
     networking.beforeTermination(timers::shutdownNow);
@@ -117,6 +118,7 @@ final class MachineWiring {
     repeat("renew the certificate", RENEWAL_EVERY, () -> certificate.renew(known.members()));
     repeat("check the journal's password", RENEWAL_EVERY, this::checkLogin);
     repeat("check the address", ROSTER_EVERY, () -> requireSameAddress(ended));
+    return keeper;
   }
 
   KnownRoster roster() {

@@ -10,6 +10,7 @@ import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.cluster.FleetShards;
 import io.mycelium.distribution.release.Publication;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.fleet.api.Problem;
@@ -18,6 +19,7 @@ import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetTokens;
+import io.mycelium.machine.join.BadLinks;
 import io.mycelium.machine.join.JoinTokens;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.rotation.AuthorityReplacement;
@@ -45,6 +47,7 @@ import io.mycelium.node.setting.SettingRules;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -57,7 +60,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.cluster.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the list of problems to its facts, and holds the checks that need no journal. */
@@ -134,7 +139,7 @@ final class ProblemWiring {
                 problem -> settings.get().ignores(problem)));
     FleetTokens tokens = new FleetTokens(context.self().directory().root());
     EntityChecks entities = new EntityChecks(context, clock);
-    entities.addTo(board, this::expected, tokens::all);
+    entities.addTo(board, this::expectedAndUndisputed, tokens::all);
     board.add("the state of components", EVERY, this::unsavedState);
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
@@ -149,6 +154,7 @@ final class ProblemWiring {
         Duration.ofSeconds(15),
         () -> EnvironmentProblems.of(context.registry().verified()));
     new CopyChecks(context, features).addTo(board);
+    roster.ifPresent(_ -> board.add("links", ProblemBoard.FRESH, this::links));
     roster
         .map(known -> known.admission().tokens())
         .ifPresent(all -> board.add("join tokens", ProblemBoard.FRESH, () -> joinTokens(all)));
@@ -203,6 +209,22 @@ final class ProblemWiring {
     return names;
   }
 
+  private Map<String, String> expectedAndUndisputed() {
+    Map<String, String> names = expected();
+    names.keySet().removeAll(disputed());
+    return names;
+  }
+
+  /** The ids of the members that answer this one, and so are not down, though another says so. */
+  private Set<String> disputed() {
+    Cluster cluster = Cluster.get(context.system());
+    return cluster.state().getUnreachable().stream()
+        .filter(member -> cluster.failureDetector().isMonitoring(member.address()))
+        .filter(member -> cluster.failureDetector().isAvailable(member.address()))
+        .flatMap(member -> FleetShards.nodeOf(member).stream())
+        .collect(Collectors.toSet());
+  }
+
   private Function<NodeId, String> names() {
     Map<String, String> names = context.names().get().nameOfId();
     return node -> names.getOrDefault(node.value(), node.shortForm());
@@ -241,10 +263,21 @@ final class ProblemWiring {
           .ifPresent(found::add);
     }
     SporeFleetViews.Reach reach = context.reach().get();
+    Set<String> disputed = disputed();
     reach.members().stream()
-        .filter(node -> !reach.reachable().contains(node))
+        .filter(node -> !reach.reachable().contains(node) && !disputed.contains(node.value()))
         .forEach(node -> found.add(NodeProblems.unreachable(names.apply(node))));
     return found;
+  }
+
+  private List<Finding> links() {
+    Map<String, String> names = expected();
+    Set<String> running =
+        context.reach().get().reachable().stream().map(NodeId::value).collect(Collectors.toSet());
+    return running.containsAll(names.keySet())
+        ? List.of()
+        : NodeProblems.links(
+            new BadLinks(SystemStore.of(context.system()).records()).all(), names, running);
   }
 
   private List<Finding> members() {

@@ -4,13 +4,9 @@ import io.mycelium.cluster.FleetShards;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
-import org.apache.pekko.actor.ActorIdentity;
-import org.apache.pekko.actor.Identify;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.pattern.Patterns;
 
 /**
  * Detects that this node already runs at another address, for example because its directory was
@@ -25,10 +21,10 @@ final class Twins {
    * The reason why this member must not start, if any. Blocks until an older member with the same
    * node id answers or all are removed, as soon happens to the old member of a moved machine.
    */
-  static Optional<String> refusal(ActorSystem<?> system, String name) {
-    Cluster cluster = Cluster.get(system);
+  static Optional<String> refusal(BasicNetworking networking, String name) {
+    Cluster cluster = Cluster.get(networking.system());
     for (Optional<Member> older = older(cluster); older.isPresent(); older = older(cluster)) {
-      if (answers(system, older.get())) {
+      if (networking.answers(BasicNetworking.addressOf(older.get()), ANSWER_LIMIT).join()) {
         return Optional.of(
             "%s runs already at %s, so one of the two directories is a copy; on the machine with the copy, run 'mycelium down', move the directory away, and join with a new token"
                 .formatted(name, BasicNetworking.addressOf(older.get()).host()));
@@ -44,14 +40,5 @@ final class Twins {
         .filter(each -> each.status().equals(MemberStatus.up()))
         .filter(each -> !each.address().equals(self.address()) && each.isOlderThan(self))
         .findFirst();
-  }
-
-  private static boolean answers(ActorSystem<?> system, Member member) {
-    var target = system.classicSystem().actorSelection(member.address() + "/system/cluster");
-    return Patterns.ask(target, new Identify(0), ANSWER_LIMIT)
-        .handle(
-            (answer, _) -> answer instanceof ActorIdentity found && found.getActorRef().isPresent())
-        .toCompletableFuture()
-        .join();
   }
 }

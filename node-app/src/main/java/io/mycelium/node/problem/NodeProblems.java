@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the problems of nodes, each of which is given by its name. */
@@ -54,6 +55,39 @@ public final class NodeProblems {
         says,
         "on its machine, 'mycelium doctor' says why and 'mycelium up' starts it; if it is gone for good, run 'mycelium node remove %s'"
             .formatted(name));
+  }
+
+  /**
+   * The links that keep a node out of the cluster. A link to a member that is down itself is none.
+   *
+   * @param unreached the ids of the members that each node could not reach, by its id
+   * @param names of the nodes that should run, by their ids
+   * @param running the ids of the reachable members
+   */
+  public static List<Finding> links(
+      Map<String, List<String>> unreached, Map<String, String> names, Set<String> running) {
+    return unreached.entrySet().stream()
+        .filter(node -> names.containsKey(node.getKey()) && !running.contains(node.getKey()))
+        .flatMap(
+            node ->
+                node.getValue().stream()
+                    .filter(running::contains)
+                    .map(
+                        member ->
+                            link(
+                                names.getOrDefault(node.getKey(), ""),
+                                names.getOrDefault(member, member))))
+        .toList();
+  }
+
+  private static Finding link(String node, String member) {
+    return Finding.of(
+        ProblemCode.LINK_DOWN,
+        "link/%s/%s".formatted(node, member),
+        "%s reaches other members, but not %s, so it stays out of the fleet"
+            .formatted(node, member),
+        "check the network and the firewalls between their machines, in both directions; %s then joins by itself"
+            .formatted(node));
   }
 
   /** Keeps the problems that only a node's own reports can end, while it sends none. */

@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class FleetProblemsTest {
@@ -51,6 +52,19 @@ final class FleetProblemsTest {
   private static Optional<Finding> disk(long free, long total, long keep) {
     return NodeProblems.resources(
         "a", new CardCapacity(0, 1, 1, free), Optional.of(new NodeDisk(free, total, keep)));
+  }
+
+  @Test
+  void link_isAProblem_whileItKeepsAnExpectedNodeFromARunningMember() {
+    Map<String, List<String>> unreached = Map.of("3", List.of("1"));
+    Map<String, String> names = Map.of("1", "a", "2", "b", "3", "c");
+
+    assertThat(NodeProblems.links(unreached, names, Set.of("1", "2")))
+        .extracting(each -> each.problem().id())
+        .containsExactly("link-down:link/c/a");
+    assertThat(NodeProblems.links(unreached, names, Set.of("1", "2", "3"))).isEmpty();
+    assertThat(NodeProblems.links(unreached, names, Set.of("2"))).isEmpty();
+    assertThat(NodeProblems.links(unreached, Map.of("1", "a"), Set.of("1"))).isEmpty();
   }
 
   @Test
