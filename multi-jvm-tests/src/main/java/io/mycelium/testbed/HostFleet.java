@@ -139,6 +139,18 @@ public final class HostFleet implements AutoCloseable {
     return bare(network, hosts, () -> new PostgresHost(network, Fleet.home(), "store"));
   }
 
+  /** A fleet on PostgreSQL with a synchronous standby. */
+  static HostFleet withStandby(FleetPlan plan) {
+    Network network = Network.create(FleetPlan.newFolder("hosts-"));
+    return bare(network, plan.nodes(), () -> new PostgresPair(network, Fleet.home()))
+        .after(fleet -> fleet.form(plan));
+  }
+
+  /** Promotes that standby, after its primary has lost power. */
+  void promoteStandby() {
+    ((PostgresPair) store).promote();
+  }
+
   /** A fleet for every {@link FaultKind} that starts faster than a lasting one. */
   static HostFleet onPostgres(FleetPlan plan) {
     return bareOnPostgres(plan.nodes())

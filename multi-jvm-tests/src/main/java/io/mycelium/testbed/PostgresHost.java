@@ -16,6 +16,11 @@ final class PostgresHost implements StoreHosts {
   private volatile Process process;
 
   PostgresHost(Network network, Path home, String name) {
+    this(network.add(name), home);
+  }
+
+  /** A server on this host, with the data that the host may have already. */
+  PostgresHost(Host host, Path home) {
     this.script = home.resolve("scripts/postgres");
     if (!Files.isExecutable(script)) {
       throw new FleetException(
@@ -26,7 +31,7 @@ final class PostgresHost implements StoreHosts {
     if (!Files.isDirectory(Path.of("/usr/lib/postgresql"))) {
       Programs.require("initdb", "postgresql");
     }
-    this.host = network.add(name);
+    this.host = host;
     this.process = start();
     host.onRestart(() -> process = start());
     this.tunnel = Tunnel.plain(host, host, PORT);
@@ -34,6 +39,17 @@ final class PostgresHost implements StoreHosts {
 
   private Process start() {
     return host.start(host.command(script.toString(), "postgres", host.address()));
+  }
+
+  Host host() {
+    return host;
+  }
+
+  /** Runs statements as the superuser, and returns the values. */
+  String admin(String sql) {
+    // The socket's real path may be too long for a socket.
+    return host.done("psql", "-XqAt", "-h", "/proc/self/cwd/postgres", "-U", "postgres", "-c", sql)
+        .strip();
   }
 
   @Override
@@ -46,7 +62,7 @@ final class PostgresHost implements StoreHosts {
     return at(host.name());
   }
 
-  private static String at(String server) {
+  static String at(String server) {
     return "postgresql://fleet:fleet@%s/fleet?sslmode=disable".formatted(server);
   }
 

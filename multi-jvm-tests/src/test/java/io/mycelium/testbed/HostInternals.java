@@ -25,6 +25,14 @@ public final class HostInternals {
     return HostFleet.bareOnPostgres(hosts);
   }
 
+  public static HostFleet withStandby(FleetPlan plan) {
+    return HostFleet.withStandby(plan);
+  }
+
+  public static void promoteStandby(HostFleet fleet) {
+    fleet.promoteStandby();
+  }
+
   public static HostNode adopt(HostFleet fleet, Host host) {
     return fleet.adopt(host);
   }

@@ -1,5 +1,6 @@
 package io.mycelium.testbed.fault;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,16 +10,22 @@ import io.mycelium.testbed.HostInternals;
 import io.mycelium.testbed.HostNode;
 import io.mycelium.testbed.Internals;
 import io.mycelium.testbed.LoggedEvent;
+import io.mycelium.testbed.NodeApi;
 import io.mycelium.testbed.TaskOrder;
+import io.mycelium.testbed.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Programs that count a step each second until they are told to stop. Each step is also recorded on
@@ -43,7 +50,8 @@ record LongPrograms(HostFleet fleet, String name) {
       until [ -e "$MYCELIUM_INPUT_NAME.stop" ]; do
         step=$((step + 1))
         echo "$MYCELIUM_ATTEMPT $step" || exit 1
-        echo "$MYCELIUM_TASK $MYCELIUM_ATTEMPT" |
+        read -r now _ </proc/uptime
+        echo "$MYCELIUM_TASK $MYCELIUM_ATTEMPT $now" |
           busybox dd conv=fsync >>"$MYCELIUM_INPUT_NAME.steps" 2>/dev/null
         busybox sleep 1
       done
@@ -75,6 +83,76 @@ record LongPrograms(HostFleet fleet, String name) {
       var _ = fleet.tasks().submit(order("count").withId(task).withOption("retries", "7"));
     }
     return tasks();
+  }
+
+  /** Starts a program on this node, from which it may move after the given {@code lost-after}. */
+  String startOn(HostNode node, String lostAfter) {
+    orderOthers(node, "drain");
+    String task = Waiting.awaitPresent("a program on " + node, LIMIT, () -> tryOn(node, lostAfter));
+    orderOthers(node, "resume");
+    return task;
+  }
+
+  /** Placement may not know of a drain yet. */
+  private Optional<String> tryOn(HostNode node, String lostAfter) {
+    String task = fleet.tasks().submit(order("count").withOption("lost-after", lostAfter));
+    JsonNode running =
+        fleet
+            .tasks()
+            .await(task, "running", LIMIT, facts -> facts.path("state").asText().equals("running"));
+    if (running.path("node").asText().equals(node.id())) {
+      return Optional.of(task);
+    }
+    fleet.tasks().cancel(task);
+    return Optional.empty();
+  }
+
+  private void orderOthers(HostNode node, String verb) {
+    for (HostNode other : fleet.others(node)) {
+      assertThat(node.api().post("/v1/nodes/%s/%s".formatted(other.id(), verb)))
+          .matches(NodeApi.Reply::isDone);
+    }
+  }
+
+  /** A task of the same component that ends at once. */
+  TaskOrder shortTask() {
+    return order("prepare");
+  }
+
+  /**
+   * Fails unless all programs succeed, the kept ones have repeated no step, and each of the moved
+   * ones has had a further attempt, and no two at once.
+   */
+  void stopAndJudge(List<String> kept, List<String> moved) {
+    var _ = onEachNode("prepare");
+    var _ = onEachNode("stop");
+    Stream.concat(kept.stream(), moved.stream()).forEach(this::ended);
+    List<String> steps = onEachNode("steps");
+    for (String task : kept) {
+      assertThat(attemptsInTime(task, steps))
+          .as(task)
+          .containsOnly(1)
+          .hasSize(stepsInResult(task, steps));
+      assertThat(ended(task).path("adoptions").asInt()).as(task).isPositive();
+    }
+    for (String task : moved) {
+      assertThat(attemptsInTime(task, steps))
+          .as(task)
+          .startsWith(1)
+          .isSorted()
+          .anyMatch(attempt -> attempt > 1);
+      assertThat(stepsInResult(task, steps)).as(task).isPositive();
+    }
+  }
+
+  /** The attempt of each of the task's steps, by the clock that all hosts share. */
+  private static List<Integer> attemptsInTime(String task, List<String> steps) {
+    return steps.stream()
+        .map(step -> step.split(" ", -1))
+        .filter(words -> words[0].equals(task))
+        .sorted(Comparator.comparingDouble(words -> Double.parseDouble(words[2])))
+        .map(words -> Integer.valueOf(words[1]))
+        .toList();
   }
 
   /**
@@ -109,7 +187,8 @@ record LongPrograms(HostFleet fleet, String name) {
     List<String> printed = output(task);
     // An attempt that starts after the request to stop prints nothing.
     String attempt = printed.isEmpty() ? "none" : printed.getFirst().split(" ", -1)[0];
-    int recorded = Collections.frequency(steps, task + " " + attempt);
+    int recorded =
+        (int) steps.stream().filter(step -> step.startsWith(task + " " + attempt + " ")).count();
     assertThat(printed)
         .as("the output of %s", task)
         .hasSizeGreaterThanOrEqualTo(recorded)
@@ -139,7 +218,14 @@ record LongPrograms(HostFleet fleet, String name) {
   private List<String> output(String task) {
     JsonNode facts = ended(task);
     assertThat(facts.path("state").asText()).as("%s", facts).isEqualTo("succeeded");
-    return fleet.verbs().done("task", "output", task, "--stdout").lines().toList();
+    byte[] result =
+        facts.hasNonNull("result-base64")
+            ? Base64.getDecoder().decode(facts.path("result-base64").asText())
+            : facts.path("result").asText().getBytes(UTF_8);
+    // A command takes seconds, and is needed only for an output that is too long for a result.
+    return facts.at("/outputs/0/size-bytes").asLong() > result.length
+        ? fleet.verbs().done("task", "output", task, "--stdout").lines().toList()
+        : new String(result, UTF_8).lines().toList();
   }
 
   private JsonNode ended(String task) {

@@ -1,9 +1,7 @@
 package io.mycelium.testbed.fault;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.linesOf;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.testbed.EventLog;
@@ -17,12 +15,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /** One part of a soak run: faults under all loads, and then every check. */
 final class SoakPart {
@@ -43,9 +38,6 @@ final class SoakPart {
   private final SoakProgress earlier;
   private final int number;
   private final int spared;
-
-  /** Collected after each round, because a later power loss may cut them from a log. */
-  private final Set<String> decisions = new HashSet<>();
 
   private final Path folder;
 
@@ -78,7 +70,6 @@ final class SoakPart {
     var _ = raft.awaitWrites();
     web.awaitWhole();
     Footprint before = measure("before");
-    List<String> earlierDecisions = decisionsAgainstTheSparedNode();
     tasks.acknowledged().put(pipeline.submit(), "submitted");
 
     List<RandomFaults.Done> done;
@@ -96,7 +87,7 @@ final class SoakPart {
     var _ = job.awaitEnd();
     judge(pipeline);
     // Before the checkers, which wake every task's entity.
-    Footprint after = awaitFootprint(before, earlierDecisions);
+    Footprint after = awaitFootprint(before);
     Footprint first = earlier.parts().isEmpty() ? before : earlier.parts().getFirst().before();
     assertThat(after.beyond(first))
         .as("since the first part")
@@ -149,40 +140,15 @@ final class SoakPart {
         HostInternals.isOnPostgres(fleet) ? HostInternals.strikingTheStore(plan) : plan) {
       if (done.isEmpty() || done.getLast().until().isBefore(lastRound)) {
         done.addAll(RandomFaults.run(fleet, List.of(round), _ -> report("runs " + round)));
-        decisions.addAll(decisionsAgainstTheSparedNode());
       }
     }
     return done;
   }
 
-  /**
-   * A member that is cut off may report the spared node as unreachable. If that member then halts,
-   * or the leader freezes before it learns that the report is withdrawn, the split-brain resolver
-   * takes it for a broken link between the two, and restarts both.
-   */
-  private List<String> decisionsAgainstTheSparedNode() {
-    String address = Pattern.quote(fleet.nodes().get(spared).host().address());
-    Pattern decision =
-        Pattern.compile(
-            "decision DownIndirectlyConnected and is downing \\[[^]]*@" + address + ":");
-    return fleet.nodes().stream()
-        .map(node -> node.host().file(HostInternals.DATA + "/nodes/" + node.name() + "/node.log"))
-        .flatMap(log -> linesOf(log, ISO_8859_1).stream())
-        .filter(decision.asPredicate())
-        .toList();
-  }
-
-  private Footprint awaitFootprint(Footprint before, List<String> earlierDecisions) {
+  private Footprint awaitFootprint(Footprint before) {
     List<Long> processes = measure("after").processes();
     assertThat(processes.getLast()).as("the spared warden").isEqualTo(before.processes().getLast());
-    decisions.addAll(decisionsAgainstTheSparedNode());
-    if (earlierDecisions.containsAll(decisions)) {
-      assertThat(processes.getFirst())
-          .as("the spared node")
-          .isEqualTo(before.processes().getFirst());
-    } else {
-      report("can't show a leak of the spared node, which the split-brain resolver has restarted");
-    }
+    assertThat(processes.getFirst()).as("the spared node").isEqualTo(before.processes().getFirst());
     return await()
         .atMost(SETTLING)
         .pollDelay(Duration.ZERO)
