@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,8 +96,8 @@ public final class ClusterFormation {
 
   /** The ids of the nodes that the last step has found at these addresses. */
   public List<String> nodesAt(List<MemberAddress> addresses) {
-    return Stream.ofNullable(last)
-        .flatMap(record -> record.seeds().stream())
+    List<ClusterRecord.Seed> seeds = last == null ? List.of() : last.seeds();
+    return seeds.stream()
         .filter(seed -> addresses.contains(listening(seed)))
         .map(ClusterRecord.Seed::node)
         .toList();
