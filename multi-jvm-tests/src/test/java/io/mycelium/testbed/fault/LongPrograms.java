@@ -128,19 +128,17 @@ record LongPrograms(HostFleet fleet, String name) {
     var _ = onEachNode("stop");
     Stream.concat(kept.stream(), moved.stream()).forEach(this::ended);
     List<String> steps = onEachNode("steps");
+    // The first attempt that runs need not have the number 1.
     for (String task : kept) {
-      assertThat(attemptsInTime(task, steps))
-          .as(task)
-          .containsOnly(1)
-          .hasSize(stepsInResult(task, steps));
+      List<Integer> attempts = attemptsInTime(task, steps);
+      assertThat(attempts.stream().distinct()).as(task).hasSize(1);
+      assertThat(attempts).as(task).hasSize(stepsInResult(task, steps));
       assertThat(ended(task).path("adoptions").asInt()).as(task).isPositive();
     }
     for (String task : moved) {
-      assertThat(attemptsInTime(task, steps))
-          .as(task)
-          .startsWith(1)
-          .isSorted()
-          .anyMatch(attempt -> attempt > 1);
+      List<Integer> attempts = attemptsInTime(task, steps);
+      assertThat(attempts).as(task).isSorted();
+      assertThat(attempts.stream().distinct()).as(task).hasSizeGreaterThan(1);
       assertThat(stepsInResult(task, steps)).as(task).isPositive();
     }
   }
