@@ -101,6 +101,10 @@ record Execution(String item, Invocation invocation, Inputs inputs, TaskSubmissi
       }
       if (item.isEmpty()) {
         turn = streams.printLog(id) ? SHORTEST_TURN : LONGEST_TURN;
+        // As a local command ends with its pipe.
+        if (session.isLive() && session.command().out().checkError()) {
+          fleet.cancel(id);
+        }
       }
     }
   }

@@ -25,11 +25,16 @@ import java.util.regex.Pattern;
  * Finds the files that a workflow may read beside a job's inputs, without reading the workflow.
  *
  * <p>Snakemake evaluates the whole Snakefile again on the node. So the node gets each small file of
- * the working directory, and an unreadable file for each other one. A listing is then the same as
- * here, and reading what was not sent fails instead of giving another result.
+ * the working directory, and an unreadable file of the same size for each other one. A listing is
+ * then the same as here, and reading what was not sent fails instead of giving another result.
  */
 final class WorkflowFiles extends SimpleFileVisitor<Path> {
   private static final int MAX_SENT_BYTES = 1 << 20;
+
+  /**
+   * Each takes a process on the node. More are mostly those of a tool, such as in {@code .venv}.
+   */
+  private static final int MAX_HIDDEN_FILES = 2_000;
 
   /** The records of Snakemake and of Mycelium, and names that the fleet can't hold. */
   private static final Pattern SKIPPED =
@@ -40,7 +45,11 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
   private final Path copies;
   private final IgnoreFiles rules;
   private final Inputs inputs = new Inputs();
+
+  /** A size and a path each. That of a folder ends with a slash. */
   private final List<String> unsent = new ArrayList<>();
+
+  private int hiddenFiles;
 
   private WorkflowFiles(Places places, Predicate<Path> leftOut, Path copies) {
     this.places = places;
@@ -71,7 +80,7 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
   }
 
   private boolean isHidden(Path path) {
-    return !path.equals(places.workdir()) && String.valueOf(path.getFileName()).startsWith(".");
+    return !path.equals(places.workdir()) && ("/" + places.text(path)).contains("/.");
   }
 
   @Override
@@ -80,12 +89,12 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
     if (isSkipped(folder) || rules.ignores(folder, true)) {
       return FileVisitResult.SKIP_SUBTREE;
     }
-    if (isHidden(folder)) {
-      unsent.add(places.text(folder));
+    if (isHidden(folder) && folder.endsWith(".git")) {
+      unsent.add("0 " + places.text(folder));
       return FileVisitResult.SKIP_SUBTREE;
     }
     if (!folder.equals(places.workdir())) {
-      unsent.add(places.text(folder) + "/");
+      unsent.add("0 " + places.text(folder) + "/");
     }
     return FileVisitResult.CONTINUE;
   }
@@ -100,6 +109,11 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
           "%s has more than %d entries; list the folders that no job needs in %s"
               .formatted(places.workdir(), FileLists.MAX_FILES, IgnoreFiles.FILE));
     }
+    if (isHidden(file) && ++hiddenFiles > MAX_HIDDEN_FILES) {
+      throw new RefusedException(
+          "%s has more than %d hidden files, such as %s; list the folders that the Snakefile does not search in %s"
+              .formatted(places.workdir(), MAX_HIDDEN_FILES, places.text(file), IgnoreFiles.FILE));
+    }
     try {
       if (isSent(file, facts)) {
         Path copy =
@@ -109,7 +123,7 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
                 StandardCopyOption.REPLACE_EXISTING);
         inputs.files().put(places.name(file, Inputs.isExecutable(copy)), copy);
       } else {
-        unsent.add(places.text(file));
+        unsent.add(facts.size() + " " + places.text(file));
       }
       return FileVisitResult.CONTINUE;
     } catch (IOException e) {

@@ -63,26 +63,31 @@ make_folder() {
   [ -d "$1" ] || mkdir -p -- "$1" || fail "the folder $1 can't be made; an image must be writable"
 }
 
-# Makes the listed folders, and files that exist but fail when they are read. Prints their paths.
+# Makes the listed folders, and sparse files that fail when they are read. Prints their paths.
 place_unsent() {
-  while read -r _path; do
+  while read -r _line; do
+    _path=${_line#* }
     ! is_of_node "$_path" || continue
     case $_path in */*) make_folder "${_path%/*}" ;; esac
-    [ -e "$_path" ] || (umask 777 && : >"$_path") || exit
+    [ -e "$_path" ] || (umask 777 && exec truncate -s "${_line%% *}" -- "$_path") || exit
     printf '%s\0' "$_path"
   done
 }
 
-# Prints those of the listed files that are still empty.
+# Prints those of the listed files that still have the time of the inputs.
+# shellcheck disable=SC3013 # The shells of Debian and BusyBox compare times.
 find_unsent() {
-  while read -r _path; do
-    is_of_node "$_path" || [ ! -f "$_path" ] || [ -s "$_path" ] || printf '%s\0' "$_path"
+  while read -r _line; do
+    _path=${_line#* }
+    is_of_node "$_path" || [ ! -f "$_path" ] || [ "$_path" -nt "$_in" ] || [ "$_path" -ot "$_in" ] ||
+      printf '%s\0' "$_path"
   done
 }
 
 # The command has not seen the real file, so its own must not replace that.
 refuse_unsent() {
-  while read -r _path; do
+  while read -r _line; do
+    _path=${_line#* }
     [ -f "$_out/work/$_path" ] || continue
     rm -rf "$_out/work" "$_out/root"
     fail "the command has written $_path, which was not sent to it: declare it in the rule"
@@ -200,7 +205,7 @@ describe() {
   done
   # A listed folder may have been deleted at home since.
   if [ -s folders ] && [ -f "$_in/unsent" ]; then
-    sed 's|^|work/|; s|/$||' "$_in/unsent" | grep -avxFf - folders >new
+    sed 's|^[0-9]* |work/|; s|/$||' "$_in/unsent" | grep -avxFf - folders >new
     mv new folders || exit
   fi
   [ -s folders ] || rm -f folders

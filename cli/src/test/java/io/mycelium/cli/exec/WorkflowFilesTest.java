@@ -20,6 +20,7 @@ final class WorkflowFilesTest {
             "own",
             "key.pfx",
             ".git/config",
+            ".hidden/a",
             ".snakemake/log",
             "private",
             "old/x")) {
@@ -35,6 +36,13 @@ final class WorkflowFilesTest {
     assertThat(inputs.files()).containsOnlyKeys("work/Snakefile", "work/data/small", "unsent");
     assertThat(inputs.files().get("work/Snakefile")).hasContent("Snakefile");
     assertThat(Files.readAllLines(copies.resolve("unsent")))
-        .containsExactlyInAnyOrder("data/", "data/large", "key.pfx", ".git", "private");
+        .containsExactlyInAnyOrder(
+            "0 data/",
+            "1048577 data/large",
+            "7 key.pfx",
+            "0 .git",
+            "0 .hidden/",
+            "9 .hidden/a",
+            "7 private");
   }
 }

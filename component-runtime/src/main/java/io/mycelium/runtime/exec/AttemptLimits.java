@@ -6,8 +6,12 @@ import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.ProcessUsage;
 import io.mycelium.runtime.confinement.UsageMeter;
 import io.mycelium.runtime.context.SlotDirectory;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -20,6 +24,7 @@ final class AttemptLimits {
   static final String DISK = "disk-limit";
 
   private static final String MEMORY = "memory-limit";
+  private static final int BLOCK_BYTES = 512;
   private static final int KILLED = 128 + 9;
   private static final Pattern OUT_OF_MEMORY = Pattern.compile("(?i)memory|alloc");
   private static final Pattern OUT_OF_FILES = Pattern.compile("(?i)too many open files");
@@ -81,7 +86,13 @@ final class AttemptLimits {
     long freeBytes = written.getFirst().toFile().getUsableSpace();
     long now = nanos.getAsLong();
     if (freeBytes < RESERVE_BYTES || now - walkAtNanos >= 0) {
-      checkDisk("wrote", usedBytes(written), freeBytes);
+      long bytes = usedBytes(written);
+      boolean mayExceed =
+          bytes > slot.node().programs().maxDiskBytes() || freeBytes < RESERVE_BYTES;
+      checkDisk(
+          "wrote",
+          mayExceed && slot.program().runsCommands() ? bytes - holeBytes(written) : bytes,
+          freeBytes);
       if (overQuota == null) {
         overQuota = slot.state().overQuota();
         graceFromNanos = nanos.getAsLong();
@@ -161,6 +172,30 @@ final class AttemptLimits {
 
   static long usedBytes(List<Path> paths) {
     return paths.stream().mapToLong(each -> new SlotDirectory(each, 0).usedBytes()).sum();
+  }
+
+  /**
+   * The bytes that take no disk space in files without any permission. A workflow's job has such a
+   * file in the place of each that was not sent. Java can't read the blocks of a file.
+   */
+  static long holeBytes(List<Path> paths) {
+    List<String> command = new ArrayList<>(List.of("find"));
+    paths.forEach(path -> command.add(path.toAbsolutePath().toString()));
+    command.addAll(List.of("-type", "f", "-perm", "0", "-printf", "%s %b\n"));
+    try (BufferedReader sizes =
+        new ProcessBuilder(command)
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start()
+            .inputReader()) {
+      return sizes
+          .lines()
+          .map(line -> line.split(" ", -1))
+          .mapToLong(
+              file -> Math.max(0, Long.parseLong(file[0]) - Long.parseLong(file[1]) * BLOCK_BYTES))
+          .sum();
+    } catch (IOException | UncheckedIOException _) {
+      return 0;
+    }
   }
 
   /** Throws if there is no room for copies of inputs with this total size. */

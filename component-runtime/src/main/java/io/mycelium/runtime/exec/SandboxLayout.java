@@ -22,7 +22,7 @@ final class SandboxLayout {
   /** The rest of {@code /etc} may hold keys and passwords that the node's user can read. */
   private static final String SETTINGS =
       "{alternatives,ld.so.cache,ld-musl-*,os-release,group,localtime,mime.types,fonts,java,java-*,"
-          + "crypto-policies,R,ImageMagick-*}";
+          + "crypto-policies,matplotlibrc,R,ImageMagick-*}";
 
   /** Leaves descriptors for {@code hosts} and {@code passwd}. */
   private static final int MAX_COPIES = LimitedProcess.MAX_OPENED - 2;

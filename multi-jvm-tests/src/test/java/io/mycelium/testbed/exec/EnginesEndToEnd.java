@@ -141,6 +141,26 @@ final class EnginesEndToEnd {
   }
 
   @Test
+  void snakemake_seesTheNamesAndSizesOfUnsentFiles_whichTakeNoDisk() throws Exception {
+    terminal.run(
+        "unsent",
+        QUICKLY
+            + """
+            mkdir .hidden && touch .hidden/a .hidden/b && truncate -s 100G huge
+            cat >Snakefile <<'END'
+            import glob
+            FOUND = len(glob.glob(".hidden/*"))
+            rule a:
+                output: "a"
+                shell: "sleep 1; echo {FOUND} $(stat -c %s huge) >{output}"
+            END
+            mycelium engine snakemake-profile profile
+            snakemake --profile profile
+            test "$(cat a)" = '2 107374182400'
+            """);
+  }
+
+  @Test
   void status_outlastsAFailedList_andCromwellEndsAJobOnlyAtItsEnd() throws Exception {
     String checkAlive = cromwellConfiguration().split("check-alive = \"", 2)[1].split("\"\n", 2)[0];
     HttpServer node =

@@ -99,6 +99,8 @@ final class ExecEndToEnd {
             exits 3 mycelium exec -- sh -c 'seq 3; printf end; exit 3' >short
             { seq 3; printf end; } | cmp - short
             mycelium config set tasks.erasable false
+            (mycelium exec --id piped -- sh -c 'while sleep 0.2; do echo y; done' || true) | head -1
+            mycelium describe task piped | grep cancelled
             exits 127 mycelium exec -- no-such-tool
             exits 255 mycelium exec --time-limit 1s -- tail -f /dev/null
             """);
