@@ -69,6 +69,10 @@ public final class SplitResolver {
         || nanos - tickNanos > MAX_GAP.toNanos()) {
       changedNanos = nanos;
     }
+    UniqueAddress self = cluster.selfUniqueAddress();
+    if (nextLosers.contains(self) && !losers.contains(self)) {
+      LOG.warn("this node is to give way, unless these reports end: {}", next.reports());
+    }
     split = next;
     losers = nextLosers;
     tickNanos = nanos;
@@ -76,7 +80,7 @@ public final class SplitResolver {
       resolve();
       changedNanos = nanos;
     }
-    return split.winnersOver(cluster.selfUniqueAddress(), losers);
+    return split.winnersOver(self, losers);
   }
 
   /**

@@ -125,6 +125,8 @@ abstract class Troubles {
   private void badLink_withALostDatabase_restartsOneEndOnce() {
     ProcessHandle winner = HostInternals.jvm(first);
     String link = "link-down:link/%s/%s".formatted(third.name(), first.name());
+    long starts = count(third, "Remoting started");
+    long warnings = count(third, "this node is to give way");
     ProcessHandle waiting;
     try (Fault _ = cutLink()) {
       awaitProblems(link, down(third));
@@ -148,8 +150,9 @@ abstract class Troubles {
     }
     awaitProblems();
     fleet.heal();
-    assertThat(count(third, "this node is exiting")).isEqualTo(1);
-    assertThat(count(third, "and gives way")).isEqualTo(1);
+    // At the end of its lease, either the node halts or its warden kills it.
+    assertThat(count(third, "Remoting started")).isEqualTo(starts + 1);
+    assertThat(count(third, "this node is to give way")).isGreaterThan(warnings);
     assertThat(HostInternals.jvm(third)).isEqualTo(waiting);
     assertThat(HostInternals.jvm(first)).isEqualTo(winner);
   }
