@@ -26,13 +26,13 @@ record Split<T>(
 
   /** How far a member has come. */
   enum Stage {
-    /** It is not up yet, unless the other side of a split has made it so. */
+    /** The member is not up yet, but the other side of a split may see it as up. */
     JOINING,
-    /** It is a full member. */
+    /** The member is up. */
     UP,
-    /** It hands its work over, and the other side of a split may have seen it leave. */
+    /** The member hands its work over, and the other side may have seen it leave. */
     LEAVING,
-    /** It has left, and counts for no side. */
+    /** The member has left, and counts for no side. */
     EXITING
   }
 
