@@ -7,12 +7,16 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.mycelium.cli.base.RegistryOptions;
 import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * after a kill. A call that runs holds a lock, so that an equal one gets tasks of its own.
  */
 final class CallRecord implements AutoCloseable {
+  /** The results of an older call may stem from other software, so its user must choose. */
+  private static final Duration MAX_AGE = Duration.ofDays(1);
+
   private @Nullable FileChannel channel;
   private Path file = Path.of("");
 
@@ -44,6 +51,12 @@ final class CallRecord implements AutoCloseable {
       file = path;
       String earlier = new String(Channels.newInputStream(opened).readAllBytes(), UTF_8);
       if (mayContinue && !earlier.isEmpty()) {
+        Instant begun = Files.getLastModifiedTime(path).toInstant();
+        if (begun.plus(MAX_AGE).isBefore(Instant.now())) {
+          throw new RefusedException(
+              "an equal call of %s was not finished; add '--id %s' to continue it, or '--id %s' to start anew"
+                  .formatted(begun.truncatedTo(ChronoUnit.SECONDS), earlier, id));
+        }
         return earlier;
       }
       var _ = opened.truncate(0).write(ByteBuffer.wrap(id.getBytes(UTF_8)));

@@ -4,16 +4,21 @@ import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.LogQuery;
-import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +36,7 @@ import picocli.CommandLine.Parameters;
     footer =
         "%nRun it in the folder in which 'engine submit' ran. While the fleet is away, a job counts as running.")
 final class EngineStatusCommand extends FleetCommand {
+  private static final String UNPLACED = "submitted";
   private static final String RUNNING = "running";
   private static final String FAILED = "failed";
   private static final LogQuery LOG_END = new LogQuery(0, 0, 50L, null);
@@ -60,7 +66,10 @@ final class EngineStatusCommand extends FleetCommand {
         return FAILED;
       }
       if (!task.get().hasEnded()) {
-        noteRunning(open());
+        List<Task> open = open(task.get());
+        noteRunning(
+            open.stream().map(each -> each.id().value()).collect(Collectors.toSet())::contains);
+        sayWhyJobsWait(open);
         return RUNNING;
       }
       return outcome(task.get());
@@ -100,9 +109,14 @@ final class EngineStatusCommand extends FleetCommand {
     if (!task.hasSucceeded()) {
       note("mycelium: " + TerminalText.block(Connection.failure(task), 2));
       connection.client().log(task.id(), LOG_END).forEach(each -> note("  | " + each.line()));
+      if (task.state().equals(FAILED)
+          && task.facts(TaskStatusFacts.Failure.class).code().equals("memory-limit")) {
+        note("mycelium: a workflow sets that limit with 'mem_mb' or 'memory' of its rule or task");
+      }
     }
     if (invocation.isPresent()) {
       connection.bringBack(task, invocation.get());
+      RuleBenchmarks.place(invocation.get().places().workdir());
     } else if (task.hasSucceeded() && !task.outputs().isEmpty()) {
       throw new RefusedException(
           "%s has no record of it, so its outputs have no place; ask in the folder in which it was submitted"
@@ -111,22 +125,40 @@ final class EngineStatusCommand extends FleetCommand {
     return task.hasSucceeded() ? "success" : FAILED;
   }
 
-  /** The tasks that wait or run, from a few requests for all. */
-  private Predicate<String> open() {
-    if (records.openIds().size() < 2) {
-      return _ -> false;
+  /** This job and the other recorded ones that wait or run, from a few requests for all. */
+  private List<Task> open(Task asked) {
+    Set<String> recorded = records.openIds();
+    if (recorded.size() < 2) {
+      return List.of(asked);
     }
     try {
-      return Stream.of("submitted", "placed", "preparing", RUNNING)
-              .flatMap(
-                  state -> connection.client().list(ResourceKind.TASKS, Map.of("state", state)))
-              .map(Resource::name)
-              .collect(Collectors.toSet())
-          ::contains;
+      return Stream.of(UNPLACED, "placed", "preparing", RUNNING)
+          .flatMap(state -> connection.client().list(ResourceKind.TASKS, Map.of("state", state)))
+          .filter(each -> recorded.contains(each.name()))
+          .map(each -> new Task(Json.MAPPER.valueToTree(each)))
+          .toList();
     } catch (RefusedException e) {
       // The list only saves requests, and each job can still be asked for itself.
-      return _ -> false;
+      return List.of(asked);
     }
+  }
+
+  /** Says once for each job why no node takes it, in one line for each reason. */
+  private void sayWhyJobsWait(List<Task> open) throws IOException {
+    Map<String, List<TaskId>> waiting = new TreeMap<>();
+    for (Task job : open) {
+      if (job.state().equals(UNPLACED) && !job.reason().isEmpty() && records.noteWait(job.id())) {
+        waiting.computeIfAbsent(job.reason(), _ -> new ArrayList<>()).add(job.id());
+      }
+    }
+    waiting.forEach(
+        (reason, jobs) ->
+            note(
+                "mycelium: task %s %s: %s"
+                    .formatted(
+                        jobs.getFirst(),
+                        jobs.size() == 1 ? "waits" : "and %d more wait".formatted(jobs.size() - 1),
+                        TerminalText.line(reason))));
   }
 
   private void noteRunning(Predicate<String> isRunning) throws IOException {

@@ -40,6 +40,13 @@ final class EngineSubmitCommand extends FleetCommand {
           "Takes the command, its files, threads, memory and time from a job script of Snakemake.")
   private @Nullable Path jobScript;
 
+  @Option(
+      names = "--without",
+      paramLabel = "DIR",
+      description =
+          "With --snakemake: a folder that the Snakefile never searches, so that jobs don't get its names.")
+  private List<String> absent = new ArrayList<>();
+
   @Parameters(paramLabel = "COMMAND", description = "The program and its arguments.")
   private List<String> words = new ArrayList<>();
 
@@ -72,17 +79,20 @@ final class EngineSubmitCommand extends FleetCommand {
     List<String> inputs = inputs(job, script, places);
     Invocation invocation =
         options.invocation(
-            job.command(),
+            List.of("sh", "-c", RuleBenchmarks.collecting(job.script())),
             declared(job.paths("output"), options.outputs),
-            declared(job.paths("log"), options.logs));
-    Set<Path> own =
-        Stream.of(inputs, job.paths("output"), job.paths("log"))
+            declared(
+                job.paths("log"),
+                Stream.concat(options.logs.stream(), Stream.of(RuleBenchmarks.FOLDER)).toList()));
+    Set<Path> leftOut =
+        Stream.of(inputs, job.paths("output"), job.paths("log"), absent)
             .flatMap(List::stream)
             .map(path -> places.resolve(path, "the input"))
             .collect(Collectors.toSet());
     Path copies = Files.createTempDirectory("mycelium-workflow");
     try {
-      Inputs all = WorkflowFiles.of(places, own::contains, copies).and(Inputs.of(inputs, places));
+      Inputs all =
+          WorkflowFiles.of(places, leftOut::contains, copies).and(Inputs.of(inputs, places));
       // The job waits for the folder of its script.
       all.emptyFolders().add(script.resolveSibling(""));
       return submit(invocation, all, job.options());

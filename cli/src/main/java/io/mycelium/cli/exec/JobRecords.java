@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /**
  * This machine's records of the jobs that an engine has submitted, in a folder of its working
  * directory. {@code ID.json} has the declarations of an open job, and {@code ID.ended} the outcome
- * of one whose outputs are back. {@code ID.running} lets a script answer once without a request.
+ * of one whose outputs are back. {@code ID.running} lets a script answer once without a request,
+ * and {@code ID.waits} shows that the reason for its wait was printed.
  */
 record JobRecords(Path folder) {
   static final String FOLDER = ".mycelium-jobs";
@@ -50,6 +51,7 @@ record JobRecords(Path folder) {
     if (Files.exists(file(job, "json"))) {
       DurableFile.replace(file(job, "ended"), outcome.getBytes(StandardCharsets.UTF_8));
       Files.deleteIfExists(file(job, "running"));
+      Files.deleteIfExists(file(job, "waits"));
       Files.deleteIfExists(file(job, "json"));
     }
   }
@@ -61,6 +63,11 @@ record JobRecords(Path folder) {
         .filter(name -> name.endsWith(".json"))
         .map(name -> name.substring(0, name.lastIndexOf('.')))
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** False if that was noted before, or the job has no record. */
+  boolean noteWait(TaskId job) throws IOException {
+    return Files.exists(file(job, "json")) && file(job, "waits").toFile().createNewFile();
   }
 
   void noteRunning(TaskId job) throws IOException {

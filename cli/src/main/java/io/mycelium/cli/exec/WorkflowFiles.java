@@ -16,6 +16,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -40,10 +41,14 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
   private static final Pattern SKIPPED =
       Pattern.compile("(?s)(.*/)?\\.(snakemake|mycelium)[^/]*|.*[\\p{Cntrl}\\\\].*");
 
+  private static final String REMEDY =
+      "add '--without DIR' to the profile's script 'submit' for each large folder that the Snakefile does not search";
+
   private final Places places;
   private final Predicate<Path> leftOut;
   private final Path copies;
   private final IgnoreFiles rules;
+  private final Set<Path> ignoredFolders = new HashSet<>();
   private final Inputs inputs = new Inputs();
 
   /** A size and a path each. That of a folder ends with a slash. */
@@ -61,7 +66,7 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
   /**
    * Copies the small files, since Snakemake and its other jobs may change them during an upload.
    *
-   * @param leftOut the job's own files
+   * @param leftOut the job's own files, and the folders that it is to lack
    * @param copies an empty folder
    */
   static Inputs of(Places places, Predicate<Path> leftOut, Path copies) throws IOException {
@@ -79,6 +84,10 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
         && (leftOut.test(path) || SKIPPED.matcher(places.text(path)).matches());
   }
 
+  private boolean isIgnored(Path path, boolean isFolder) throws IOException {
+    return ignoredFolders.contains(path.getParent()) || rules.ignores(path, isFolder);
+  }
+
   private boolean isHidden(Path path) {
     return !path.equals(places.workdir()) && ("/" + places.text(path)).contains("/.");
   }
@@ -86,12 +95,15 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes facts)
       throws IOException {
-    if (isSkipped(folder) || rules.ignores(folder, true)) {
+    if (isSkipped(folder)) {
       return FileVisitResult.SKIP_SUBTREE;
     }
     if (isHidden(folder) && folder.endsWith(".git")) {
       unsent.add("0 " + places.text(folder));
       return FileVisitResult.SKIP_SUBTREE;
+    }
+    if (isIgnored(folder, true)) {
+      ignoredFolders.add(folder);
     }
     if (!folder.equals(places.workdir())) {
       unsent.add("0 " + places.text(folder) + "/");
@@ -106,13 +118,13 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
     }
     if (inputs.files().size() + unsent.size() >= FileLists.MAX_FILES) {
       throw new RefusedException(
-          "%s has more than %d entries; list the folders that no job needs in %s"
-              .formatted(places.workdir(), FileLists.MAX_FILES, IgnoreFiles.FILE));
+          "%s has more than %d entries; %s"
+              .formatted(places.workdir(), FileLists.MAX_FILES, REMEDY));
     }
     if (isHidden(file) && ++hiddenFiles > MAX_HIDDEN_FILES) {
       throw new RefusedException(
-          "%s has more than %d hidden files, such as %s; list the folders that the Snakefile does not search in %s"
-              .formatted(places.workdir(), MAX_HIDDEN_FILES, places.text(file), IgnoreFiles.FILE));
+          "%s has more than %d hidden files, such as %s; %s"
+              .formatted(places.workdir(), MAX_HIDDEN_FILES, places.text(file), REMEDY));
     }
     try {
       if (isSent(file, facts)) {
@@ -138,7 +150,7 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
             <= FileNames.MAX_NAME_BYTES
         && !isHidden(file)
         && Files.isReadable(file)
-        && !rules.ignores(file, false)
+        && !isIgnored(file, false)
         && !LikelySecrets.isOne(places.workdir(), file);
   }
 
@@ -148,7 +160,7 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
     if (failure instanceof NoSuchFileException
         || isSkipped(file)
         || isHidden(file)
-        || rules.ignores(file, Files.isDirectory(file))) {
+        || isIgnored(file, Files.isDirectory(file))) {
       return FileVisitResult.CONTINUE;
     }
     throw failure;

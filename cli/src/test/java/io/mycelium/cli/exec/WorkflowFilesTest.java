@@ -1,6 +1,7 @@
 package io.mycelium.cli.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class WorkflowFilesTest {
             ".hidden/a",
             ".snakemake/log",
             "private",
-            "old/x")) {
+            "old/deep/x")) {
       Files.createDirectories(work.resolve(name).resolveSibling(""));
       Files.writeString(work.resolve(name), name);
     }
@@ -43,6 +44,22 @@ final class WorkflowFilesTest {
             "0 .git",
             "0 .hidden/",
             "9 .hidden/a",
-            "7 private");
+            "7 private",
+            "0 old/",
+            "0 old/deep/",
+            "10 old/deep/x");
+  }
+
+  @Test
+  void manyHiddenFiles_areRefused_unlessTheirFolderIsLeftOut(
+      @TempDir Path work, @TempDir Path copies) throws IOException {
+    Path tool = Files.createDirectory(work.resolve(".venv"));
+    for (int number = 0; number <= 2_000; number++) {
+      Files.createFile(tool.resolve("file" + number));
+    }
+
+    assertThatThrownBy(() -> WorkflowFiles.of(new Places(work), _ -> false, copies))
+        .hasMessageContainingAll("more than 2000 hidden files", ".venv/", "--without DIR");
+    assertThat(WorkflowFiles.of(new Places(work), tool::equals, copies).files()).isEmpty();
   }
 }

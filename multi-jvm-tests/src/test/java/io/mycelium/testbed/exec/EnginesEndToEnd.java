@@ -108,6 +108,12 @@ final class EnginesEndToEnd {
             exits 1 snakemake --profile profile
             grep 'large.txt: Permission denied' .snakemake/log/*.log
             test "$(cat a.log)" = begun -a ! -e a
+            large=$(mycelium engine submit --cpus 200 -- true)
+            eventually "profile/status $large 2>&1 | grep 'waits: .*200'"
+            test "$(profile/status "$large" 2>&1)" = running
+            mycelium engine cancel "$large"
+            greedy=$(mycelium engine submit --memory 50M -- sh -c 'head -c 300M /dev/zero | tail; sleep 9')
+            eventually "profile/status $greedy 2>&1 | grep mem_mb"
             id=$(mycelium engine submit -- tail -f /dev/null)
             test "$(profile/status "$id")" = running
             profile/cancel "$id"
@@ -141,22 +147,26 @@ final class EnginesEndToEnd {
   }
 
   @Test
-  void snakemake_seesTheNamesAndSizesOfUnsentFiles_whichTakeNoDisk() throws Exception {
+  void snakemake_seesTheNamesAndSizesOfUnsentFiles_whichTakeNoDisk_andGetsItsBenchmark()
+      throws Exception {
     terminal.run(
         "unsent",
         QUICKLY
             + """
-            mkdir .hidden && touch .hidden/a .hidden/b && truncate -s 100G huge
+            mkdir .hidden ignored absent && touch .hidden/{a,b} ignored/c absent/d && truncate -s 100G huge
+            echo /ignored/ >.myceliumignore
             cat >Snakefile <<'END'
             import glob
-            FOUND = len(glob.glob(".hidden/*"))
+            FOUND = len(glob.glob(".hidden/*") + glob.glob("*/?"))
             rule a:
                 output: "a"
+                benchmark: "times/a b.tsv"
                 shell: "sleep 1; echo {FOUND} $(stat -c %s huge) >{output}"
             END
-            mycelium engine snakemake-profile profile
+            mycelium engine snakemake-profile profile -- --without absent
             snakemake --profile profile
-            test "$(cat a)" = '2 107374182400'
+            test "$(cat a)" = '3 107374182400'
+            grep -E '^1[.][0-9]+\\s0:00:01' 'times/a b.tsv'
             """);
   }
 

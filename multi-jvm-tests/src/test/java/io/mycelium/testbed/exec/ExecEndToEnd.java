@@ -213,6 +213,10 @@ final class ExecEndToEnd {
             mycelium "${each[@]}" &
             eventually 'mycelium get tasks --component shell --state submitted | grep -o "exec-[0-9a-f-]*-2 " >begun'
             kill -KILL $! && exits 137 wait $!
+            touch -d '25 hours ago' "$XDG_CACHE_HOME"/mycelium/calls/*
+            exits 255 mycelium "${each[@]}" 2>old
+            grep -F "add '--id $(sed 's/-2 //' begun)' to continue it" old
+            touch "$XDG_CACHE_HOME"/mycelium/calls/*
             mycelium "${each[@]}" 2>second &
             eventually 'grep -qs continuing second'
             mycelium restart
