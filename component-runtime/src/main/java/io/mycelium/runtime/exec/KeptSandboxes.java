@@ -67,11 +67,13 @@ final class KeptSandboxes {
     }
     Optional<SharedSandbox> started = SharedSandbox.start(slot, first, folders);
     if (started.isEmpty()) {
-      synchronized (this) {
-        nextTry = Deadline.after(MAX_AGE);
-      }
+      tryLater();
     }
     return started;
+  }
+
+  private synchronized void tryLater() {
+    nextTry = Deadline.after(MAX_AGE);
   }
 
   private synchronized boolean mayTry() {
@@ -89,6 +91,7 @@ final class KeptSandboxes {
 
     private @Nullable SharedSandbox sandbox;
     private @Nullable Path home;
+    private boolean isNew;
     private Deadline age = Deadline.after(MAX_AGE);
 
     Use(ProgramSlot.Parts slot, AttemptSpec attempt, Optional<Supervision> supervision) {
@@ -105,7 +108,7 @@ final class KeptSandboxes {
       AttemptSpec.Claim claim = attempt.options().claim();
       key = new Key(claim.submitter(), claim.job(), attempt.operation(), claim.memoryBytes());
       Kept kept = take(key);
-      if (kept != null && (kept.age().isOver() || !kept.sandbox().isIntact())) {
+      if (kept != null && (kept.age().isOver() || !kept.sandbox().isIntact(slot))) {
         end(kept.sandbox(), kept.folders().home());
       } else if (kept != null) {
         sandbox = kept.sandbox();
@@ -116,12 +119,10 @@ final class KeptSandboxes {
     }
 
     private boolean mayShare() throws IOException {
-      // An image may be unloaded between two items.
       return attempt.options().sharesSandbox()
           && supervision.isPresent()
           && ClosedOutputs.dependOnState(slot, attempt)
           && SharedSandbox.suits(slot, attempt)
-          && slot.images().isEmpty()
           && !copiesExecutables()
           && SandboxFolders.hasSmallInputs(attempt.folders().inputs());
     }
@@ -140,6 +141,7 @@ final class KeptSandboxes {
       if (sandbox == null && key != null && isShort(key)) {
         sandbox = KeptSandboxes.this.start(slot, attempt, folders).orElse(null);
         if (sandbox != null) {
+          isNew = true;
           home = Files.createTempDirectory(attempt.folders().root().getParent(), ".sandbox-");
         }
       }
@@ -152,6 +154,10 @@ final class KeptSandboxes {
     void giveBack(ProgramFolders folders) throws IOException {
       if (key == null || supervision.flatMap(Supervision::folder).isPresent()) {
         return;
+      }
+      // A program that always writes to its image would pay for sandboxes that it can't keep.
+      if (isNew && sandbox != null && sandbox.hasChangedImage(folders)) {
+        tryLater();
       }
       Kept kept = null;
       if (sandbox != null

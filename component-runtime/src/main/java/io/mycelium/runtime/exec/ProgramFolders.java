@@ -53,8 +53,9 @@ record ProgramFolders(
 
   /** Those that a sandbox mounts from the attempt's own folder, given the component's files. */
   List<Path> mounted(Path files) {
-    return Stream.of(component, inputs, outputs, secrets, temporary, sharedMemory())
+    return Stream.of(component, inputs, outputs, secrets, temporary, sharedMemory(), overlay())
         .filter(folder -> !folder.equals(files))
+        .filter(folder -> !folder.equals(overlay()) || Files.exists(folder))
         .toList();
   }
 

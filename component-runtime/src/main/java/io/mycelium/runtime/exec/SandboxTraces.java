@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.runtime.confinement.ProcFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,7 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -49,7 +52,8 @@ final class SandboxTraces {
   private final Set<Path> mountPoints;
 
   private final List<Object> before;
-  private final Object stateInode;
+  private final List<Object> inodes;
+  private final Map<Path, Object> imageChanges;
 
   /** Reads the state of a sandbox that has run no item, and whose process 1 is {@code init}. */
   SandboxTraces(ProgramSlot.Parts slot, ProcessHandle init, ProgramFolders folders)
@@ -59,21 +63,55 @@ final class SandboxTraces {
     this.mountPoints =
         entries(folders.temporary()).stream().map(Path::getFileName).collect(Collectors.toSet());
     this.before = read(folders);
-    this.stateInode = Files.getAttribute(folders.state(), "unix:ino");
+    this.inodes = inodes(slot);
+    this.imageChanges = imageChanges(folders);
   }
 
   ProcessHandle init() {
     return init;
   }
 
-  /** Whether process 1 lives, and the mounted state folder is still the component's. */
-  boolean isIntact() {
+  /** Whether process 1 lives, and the mounted state and images are those of the next item. */
+  boolean isIntact(ProgramSlot.Parts next) {
     try {
-      return init.isAlive()
-          && Files.getAttribute(slot.request().storage().data(), "unix:ino").equals(stateInode);
+      return init.isAlive() && inodes(next).equals(inodes);
     } catch (IOException deleted) {
       return false;
     }
+  }
+
+  /** No other folder can get the number of one that is mounted. */
+  private static List<Object> inodes(ProgramSlot.Parts slot) throws IOException {
+    List<Object> all = new ArrayList<>();
+    all.add(Files.getAttribute(slot.request().storage().data(), "unix:ino"));
+    for (ImageTree image : slot.images()) {
+      all.add(Files.getAttribute(image.path(), "unix:ino"));
+    }
+    return all;
+  }
+
+  boolean hasChangedImage(ProgramFolders folders) {
+    try {
+      return !imageChanges(folders).equals(imageChanges);
+    } catch (IOException | UncheckedIOException unreadable) {
+      return true;
+    }
+  }
+
+  /** The change time of each entry of the overlay, which no program can set. */
+  private Map<Path, Object> imageChanges(ProgramFolders folders) throws IOException {
+    Map<Path, Object> times = new HashMap<>();
+    if (slot.root().filter(ImageTree::writable).isPresent()) {
+      Path upper = folders.overlay().resolve(Overlay.UPPER);
+      try (Stream<Path> all = Files.walk(upper)) {
+        for (Path each : all.toList()) {
+          times.put(
+              upper.relativize(each),
+              Files.getAttribute(each, "unix:ctime", LinkOption.NOFOLLOW_LINKS));
+        }
+      }
+    }
+    return times;
   }
 
   /** Empties the temporary folders; false if the last item has left another trace. */

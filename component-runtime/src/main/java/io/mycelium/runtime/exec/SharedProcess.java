@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An item in a {@link SharedSandbox}. The output of a short item waits in the sandbox's pipes. An
- * item that runs for longer or fills a pipe becomes the sandbox's last, and is an ordinary program
- * from then on. Only the attempt's thread uses this.
+ * item that runs for longer, fills a pipe or writes to its image becomes the sandbox's last, and is
+ * an ordinary program from then on. Only the attempt's thread uses this.
  */
 final class SharedProcess implements ProgramProcess {
   private final SharedSandbox sandbox;
   private final String command;
   private final ProgramProcess ordinary;
+  private final ProgramFolders folders;
   private final Deadline youth = Deadline.after(SupervisedProcess.YOUNG);
   private CompletableFuture<OptionalInt> reported = new CompletableFuture<>();
   private @Nullable AttemptOutput output;
@@ -31,7 +32,9 @@ final class SharedProcess implements ProgramProcess {
   private boolean isLast;
 
   /** {@code ordinary} is the whole sandbox as the process of this item. */
-  SharedProcess(SharedSandbox sandbox, String command, ProgramProcess ordinary) {
+  SharedProcess(
+      SharedSandbox sandbox, String command, ProgramProcess ordinary, ProgramFolders folders) {
+    this.folders = folders;
     this.sandbox = sandbox;
     this.command = command;
     this.ordinary = ordinary;
@@ -58,7 +61,11 @@ final class SharedProcess implements ProgramProcess {
     Deadline end = Deadline.after(time);
     while (!isLast) {
       status = awaitStatus();
-      if (isOver()) {
+      if (isOver() && sandbox.hasChangedImage(folders)) {
+        // The status may come from a program that the item has planted, and so proves nothing.
+        status = OptionalInt.empty();
+        becomeLast();
+      } else if (isOver()) {
         return true;
       } else if (youth.isOver() || !sandbox.process().isAlive() || hasFullPipe()) {
         becomeLast();

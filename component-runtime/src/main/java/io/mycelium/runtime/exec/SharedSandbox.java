@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -103,9 +104,9 @@ final class SharedSandbox {
 
   /** Whether the items of this attempt's program can share a sandbox at all. */
   static boolean suits(ProgramSlot.Parts slot, AttemptSpec attempt) {
-    // A device, an image's overlay and a writable root keep what an item has written.
+    // A device and a writable root keep what an item has written.
     return slot.sandbox() != null
-        && slot.root().isEmpty()
+        && !slot.isProcessOne()
         && !slot.program().runsCommands()
         && slot.program().sandbox().devices().isEmpty()
         && attempt.port() == 0;
@@ -122,7 +123,7 @@ final class SharedSandbox {
     SharedSandbox sandbox = null;
     try {
       Files.setPosixFilePermissions(
-          Files.copy(Path.of("/bin/sh"), start.resolve("sh")),
+          Files.copy(shellOf(slot), start.resolve("sh")),
           PosixFilePermissions.fromString("--x------"));
       var _ =
           new ProcessBuilder("/bin/sh", "-c", "command -p mkfifo commands statuses")
@@ -141,6 +142,20 @@ final class SharedSandbox {
     } finally {
       FileTree.delete(start);
     }
+  }
+
+  /** The machine's shell would lack its libraries in an image. */
+  private static Path shellOf(ProgramSlot.Parts slot) throws IOException {
+    Path shell = Path.of("/bin/sh");
+    ImageTree root = slot.root().orElse(null);
+    if (root == null) {
+      return shell;
+    }
+    Path own = Path.of(root.path() + root.withoutLinks(shell).toString());
+    if (!Files.isRegularFile(own, LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException("the image's shell is no file");
+    }
+    return own;
   }
 
   private void awaitShell(AttemptSpec first, ProgramFolders folders) throws IOException {
@@ -166,7 +181,9 @@ final class SharedSandbox {
   private static String prologue(String ending) {
     // Only a node that runs as root covers /proc/sys, since that rules out nested sandboxes.
     String hasSameSettings =
-        Sandbox.IS_ROOT ? "true" : "[ \"$(settings)\" = \"${MYCELIUM_KERNEL:=$(settings)}\" ]";
+        Sandbox.IS_ROOT
+            ? "true"
+            : "[ \"$(settings || echo failed)\" = \"${MYCELIUM_KERNEL:=$(settings)}\" ]";
     return """
       exec 3>&2 2>/dev/null 4>%1$s
       none() { read -r _ && ! read -r _; }
@@ -205,7 +222,7 @@ final class SharedSandbox {
       before.close();
     }
     ProgramProcess ordinary = new SupervisedProcess(supervision, own, process);
-    SharedProcess shared = new SharedProcess(this, command, ordinary);
+    SharedProcess shared = new SharedProcess(this, command, ordinary, folders);
     last = shared;
     return new AttemptProcess(its, shared, group, AttemptProcess.linger(its, item), own);
   }
@@ -286,8 +303,13 @@ final class SharedSandbox {
   }
 
   /** Whether it has stayed fit for an item while it was idle. */
-  boolean isIntact() {
-    return process.isAlive() && Objects.requireNonNull(traces).isIntact();
+  boolean isIntact(ProgramSlot.Parts next) {
+    return process.isAlive() && Objects.requireNonNull(traces).isIntact(next);
+  }
+
+  /** Whether an item has written to the image, which has the programs that process 1 runs. */
+  boolean hasChangedImage(ProgramFolders folders) {
+    return Objects.requireNonNull(traces).hasChangedImage(folders);
   }
 
   /** Ends it, and returns the ids of the processes that outlast the limit. */

@@ -227,7 +227,11 @@ final class ProgramFixture implements AutoCloseable {
 
   /** Loads a tree as the image of the components that are loaded afterwards. */
   LoadedSlot image(Path tree) {
-    Image image = new Image("test", Digest.of(new byte[1]), false);
+    return image(tree, false);
+  }
+
+  LoadedSlot image(Path tree, boolean isConda) {
+    Image image = new Image("test", Digest.of(new byte[1]), isConda);
     SandboxSpec spec = new SandboxSpec("", Map.of(), List.of(), List.of(), image);
     Program none = new Program(Map.of(), Map.of(), false, Set.of(), Map.of(), false, spec);
     images = List.of(new Dependency(image.componentFor(DEMO), VersionRange.ANY));

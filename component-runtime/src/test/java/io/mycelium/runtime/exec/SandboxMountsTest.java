@@ -8,6 +8,7 @@ import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.LoadException;
+import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.confinement.Confinement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +104,47 @@ final class SandboxMountsTest {
     ProgramFixture.Attempt attempt = node.run("echo *; grep read a* >x");
     assertThat(attempt.text()).isEqualTo("a book run\n");
     assertThat(attempt.folders().outputFiles()).containsOnlyKeys("x");
+  }
+
+  @Test
+  void itemsInAnImage_shareASandbox_andSeeNoWriteOfTheOneBefore() throws IOException {
+    Files.createSymbolicLink(tree.resolve("bin/cat"), Path.of("busybox"));
+    Files.writeString(tree.resolve("old"), "old\n");
+    open(PATH);
+    var _ = node.image(tree);
+    node.shareSandboxes();
+    String look = "cat /old; echo /* /bin/* /tmp/*; busybox stat -c %a /";
+    String clean = node.start(node.script("eval \"$(cat)\""), look).text();
+
+    for (String write :
+        List.of(
+            "echo >/new",
+            "echo new >/old",
+            "busybox rm /old",
+            "busybox chmod 700 /",
+            "echo >/tmp/new",
+            "busybox rm /bin/cat; echo 'sleep 99 &' >/bin/cat; busybox chmod +x /bin/cat")) {
+      LoadedSlot slot = node.script("eval \"$(cat)\"");
+      node.keepASandbox(slot, "echo $$");
+      assertThat(node.start(slot, write + "; echo done").text()).as(write).isEqualTo("done\n");
+      assertThat(node.start(slot, look).text()).as(write).isEqualTo(clean);
+    }
+    assertThat(clean).startsWith("old\n");
+  }
+
+  @Test
+  void itemsWithACondaEnvironment_shareASandbox_untilItIsUnpackedAgain() throws IOException {
+    Files.writeString(tree.resolve("version"), "1\n");
+    open(PATH);
+    var _ = node.image(tree, true);
+    node.shareSandboxes();
+    LoadedSlot slot = node.script("eval \"$(cat)\"");
+    node.keepASandbox(slot, "test -s /opt/env/version && echo $$");
+
+    Files.move(tree, tree.resolveSibling("unloaded"));
+    Files.writeString(Files.createDirectory(tree).resolve("version"), "2\n");
+
+    assertThat(node.start(slot, "cat /opt/env/version").text()).isEqualTo("2\n");
   }
 
   private String runWithVolumes(String resident, String script, String... volumes)
