@@ -130,7 +130,9 @@ final class EntityTypes {
 
   private void spread() {
     // So small a share leaves room for four tasks in each instance, and makes others wait.
-    TaskQueue queue = new TaskQueue(QueueLimits.from(World.CONFIG), () -> 1 / 64.0);
+    TaskQueue queue =
+        new TaskQueue(
+            QueueLimits.from(World.CONFIG), () -> 1 / 64.0, process.machine.id, process::nanos);
     TaskPorts tasks =
         new TaskPorts(
             process,

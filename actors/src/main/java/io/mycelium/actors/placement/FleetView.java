@@ -139,15 +139,17 @@ public record FleetView(
    * @param inUse whether one of them runs the component, so that the bundle is there or on its way
    * @param hasRoom whether it takes one more task of the component
    * @param inputBytes how much of the task's input files it has
+   * @param isQuickHome whether it has the task's entity, and ends the component's tasks quickly
    */
-  public record Usage(long tasks, boolean inUse, boolean hasRoom, long inputBytes) {
+  public record Usage(
+      long tasks, boolean inUse, boolean hasRoom, long inputBytes, boolean isQuickHome) {
     /** The load on a node that has none of the task's inputs. */
     public Usage(long tasks, boolean inUse, boolean hasRoom) {
-      this(tasks, inUse, hasRoom, 0);
+      this(tasks, inUse, hasRoom, 0, false);
     }
 
     public Usage having(long bytes) {
-      return new Usage(tasks, inUse, hasRoom, bytes);
+      return new Usage(tasks, inUse, hasRoom, bytes, isQuickHome);
     }
   }
 

@@ -242,9 +242,14 @@ public sealed interface Placement {
     long inputBytes = inputBytes(work);
     boolean isBulk = TaskOrigin.claimedBy(task).isBulk();
     long mostHeldBytes = fit.stream().mapToLong(is -> is.usage().inputBytes()).max().orElse(0);
+    // Messages between members cost more than a quick task. Entities are spread over the sclerotia,
+    // so their tasks are too; any other node would be left idle.
+    boolean mayStayHome =
+        !weighsInputs(work) && fit.stream().allMatch(is -> is.node().kind().isSclerotium());
     return fit.stream()
         .max(
             Comparator.<Loads.Fit, Boolean>comparing(is -> !lostOn.contains(is.node().node()))
+                .thenComparing(is -> mayStayHome && is.usage().isQuickHome())
                 .thenComparingLong(is -> -missingCpus(is.node().node(), work.options(), view))
                 // A job repays a download, and would otherwise leave nodes idle to its end.
                 .thenComparingLong(each -> isBulk ? -depth(each, mostHeldBytes, work, view) : 0)

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class TaskQueue {
   private final SharedWaits sharedWaits = new SharedWaits();
   private final PromisedRoom promised = new PromisedRoom();
   private final WaitingItems items = new WaitingItems();
+  private final QuickTasks quick;
   private long inputBytes;
 
   /** An instance, or without a component the processors of the node. */
@@ -79,8 +81,10 @@ public final class TaskQueue {
    * An empty queue.
    *
    * @param share the part of all task shards that this node hosts, above 0 and at most 1
+   * @param self this node
    */
-  public TaskQueue(QueueLimits limits, DoubleSupplier share) {
+  public TaskQueue(QueueLimits limits, DoubleSupplier share, NodeId self, LongSupplier nanos) {
+    this.quick = new QuickTasks(self, nanos);
     this.limits = limits;
     this.share = share;
   }
@@ -140,6 +144,7 @@ public final class TaskQueue {
       unplace(task);
       placed.put(task, demand);
       count(demand, 1);
+      quick.placed(task, demand.pool());
       if (demand.milliCpus() > 0) {
         pool(demand).cpus.hold(task, demand.milliCpus());
       }
@@ -163,7 +168,7 @@ public final class TaskQueue {
     long tasks = unscaled + Math.round((own - unscaled) / share.getAsDouble());
     Pool pool = pools.get(demand.pool());
     if (pool == null) {
-      return new FleetView.Usage(tasks, false, true);
+      return new FleetView.Usage(tasks, false, true, 0, quick.areIn(demand.pool()));
     }
     boolean isInstance = demand.pool().component() != null;
     boolean hasCpus =
@@ -173,7 +178,8 @@ public final class TaskQueue {
     boolean hasRoom =
         (hasCpus && pool.line.size() < room(pool))
             || (waiting.containsKey(task) && next(demand).anyMatch(task::equals));
-    return new FleetView.Usage(tasks, isInstance && pool.tasks > 0, hasRoom);
+    return new FleetView.Usage(
+        tasks, isInstance && pool.tasks > 0, hasRoom, 0, quick.areIn(demand.pool()));
   }
 
   /** The tasks that keep this one from the processors of one of its nodes, in words. */
@@ -243,6 +249,7 @@ public final class TaskQueue {
     Demand demand = placed.remove(task);
     if (demand != null) {
       count(demand, -1);
+      quick.left(task, demand.pool());
       pool(demand).cpus.release(task);
       changed(demand);
     }

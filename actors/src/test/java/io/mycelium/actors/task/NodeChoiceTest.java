@@ -68,7 +68,7 @@ final class NodeChoiceTest {
             .with(
                 (node, _, _) ->
                     node.equals(node(1))
-                        ? new Usage(tasks, false, true, bytes)
+                        ? new Usage(tasks, false, true).having(bytes)
                         : new Usage(0, false, true)));
   }
 
@@ -109,7 +109,7 @@ final class NodeChoiceTest {
                 .with(
                     (node, _, _) ->
                         node.equals(node(1))
-                            ? new Usage(tasks, false, true, bytes)
+                            ? new Usage(tasks, false, true).having(bytes)
                             : new Usage(0, false, true)),
             Set.of());
     return ((Placement.Here) placement).node();

@@ -17,7 +17,8 @@ final class QueueCountsTest {
   private static final TaskId A = new TaskId("a");
   private static final TaskId B = new TaskId("b");
 
-  private final TaskQueue queue = new TaskQueue(new QueueLimits(100, 400), () -> 0.5);
+  private final TaskQueue queue =
+      new TaskQueue(new QueueLimits(100, 400), () -> 0.5, Tasks.node(1), () -> 0);
 
   private static Demand instanceOn(int node) {
     return new Demand(new PoolId(node(node), SEARCH), 0, 0);

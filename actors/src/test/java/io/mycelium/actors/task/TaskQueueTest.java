@@ -17,11 +17,14 @@ import io.mycelium.actors.task.TaskDecisions.Submission;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +35,7 @@ class TaskQueueTest {
   private FleetView view = Tasks.fleetOf(1);
   private TaskQueue queue = Tasks.queue(2);
   private Cause cause = CAUSE;
+  private long nanos;
 
   private QueueClient client(String id) {
     var ports =
@@ -87,6 +91,63 @@ class TaskQueueTest {
             Collectors.groupingBy(task -> ((TaskState.Placed) task).node(), Collectors.counting()));
   }
 
+  /**
+   * The member with the queue is node 1 of three, and has just ended a task that took this long.
+   */
+  private void endATaskAtHome(NodeKind thirdKind, Duration time) {
+    queue = new TaskQueue(new QueueLimits(100, 1_000), () -> 1.0 / 3, Tasks.node(1), () -> nanos);
+    assertThat(submit("first")).isInstanceOf(Submission.New.class);
+    nanos += time.toNanos();
+    client("first").leave();
+    view =
+        view.only(
+            List.of(
+                member(1, NodeKind.DYNAMIC_SCLEROTIUM),
+                member(2, NodeKind.DYNAMIC_SCLEROTIUM),
+                member(3, thirdKind)));
+  }
+
+  private FleetView.NodeFacts member(int number, NodeKind kind) {
+    FleetView.Capacity capacity = view.nodes().getFirst().capacity();
+    return new FleetView.NodeFacts(
+        Tasks.node(number), 1, kind, "north", capacity, _ -> true, true, false);
+  }
+
+  private Set<NodeId> nodesOfABurst(String name) {
+    Set<NodeId> nodes = new HashSet<>();
+    for (int number = 0; number < 9; number++) {
+      var _ = submit(name + number);
+      nodes.add(((TaskState.Attempting) place(name + number)).node());
+    }
+    return nodes;
+  }
+
+  @Test
+  void quickTasks_stayWithTheirEntities_untilOneStaysLong() {
+    endATaskAtHome(NodeKind.DYNAMIC_SCLEROTIUM, Duration.ofMillis(20));
+    assertThat(nodesOfABurst("quick")).containsExactly(Tasks.node(1));
+
+    nanos += Duration.ofMillis(400).toNanos();
+    client("quick0").leave();
+    nanos += Duration.ofMillis(200).toNanos();
+
+    assertThat(nodesOfABurst("later")).containsOnly(Tasks.node(2), Tasks.node(3));
+  }
+
+  @Test
+  void slowTasks_areSpread() {
+    endATaskAtHome(NodeKind.DYNAMIC_SCLEROTIUM, Duration.ofSeconds(1));
+
+    assertThat(nodesOfABurst("slow")).hasSize(3);
+  }
+
+  @Test
+  void quickTasks_leaveNoNodeWithoutEntitiesIdle() {
+    endATaskAtHome(NodeKind.RHIZOMORPH, Duration.ofMillis(20));
+
+    assertThat(nodesOfABurst("quick")).hasSize(3);
+  }
+
   @Test
   void burst_staysWithTheBundleAtFirst_thenSpreadsEvenly() {
     FleetView.Capacity capacity = Tasks.facts(node(1)).capacity();
@@ -101,7 +162,7 @@ class TaskQueueTest {
 
   @Test
   void nodeWithAQuarterOfTheShards_fillsAQuarterOfAnInstance() {
-    queue = new TaskQueue(new QueueLimits(100, 1_000), () -> 0.25);
+    queue = new TaskQueue(new QueueLimits(100, 1_000), () -> 0.25, Tasks.node(1), () -> nanos);
 
     assertThat(burst(100)).isEqualTo(Map.of(node(1), RunnerCommand.MAX_RUNNING / 4L));
   }
@@ -129,7 +190,7 @@ class TaskQueueTest {
   @Test
   void waitingInput_beyondItsLimit_isRefused() {
     view = Tasks.fleetOf(0);
-    queue = new TaskQueue(new QueueLimits(100, 5), () -> 1);
+    queue = new TaskQueue(new QueueLimits(100, 5), () -> 1, Tasks.node(1), () -> nanos);
 
     assertThat(submit("three-bytes")).isInstanceOf(Submission.New.class);
     assertThat(((Submission.Refused) submit("three-more")).text())
@@ -228,7 +289,12 @@ class TaskQueueTest {
   @Test
   void submitter_whoseJobsFillTheirPartOfTheQueue_leavesAnotherRoomAndEverySecondTurn() {
     cause = Cause.of("ann", "job");
-    queue = new TaskQueue(new QueueLimits(120, 9_999), () -> 1.0 / RunnerCommand.MAX_RUNNING);
+    queue =
+        new TaskQueue(
+            new QueueLimits(120, 9_999),
+            () -> 1.0 / RunnerCommand.MAX_RUNNING,
+            Tasks.node(1),
+            () -> nanos);
     for (int job = 0; job < 50; job++) {
       submit("job.a%d.1".formatted(job));
     }
@@ -261,7 +327,7 @@ class TaskQueueTest {
   @Test
   void itemsOfAJob_reachEveryProcessor_alsoWhereTheBundleIsMissing() {
     view = Tasks.fleetOf(3);
-    queue = new TaskQueue(new QueueLimits(100, 1_000), () -> 0.5);
+    queue = new TaskQueue(new QueueLimits(100, 1_000), () -> 0.5, Tasks.node(1), () -> nanos);
     Map.of(1, 1_000, 2, 2_000, 3, 9_000)
         .forEach(
             (number, cpus) ->

@@ -192,7 +192,7 @@ public final class Tasks {
 
   /** The queue of a node that hosts all tasks. */
   static TaskQueue queue(int maxWaiting) {
-    return new TaskQueue(new QueueLimits(maxWaiting, GIB), () -> 1);
+    return new TaskQueue(new QueueLimits(maxWaiting, GIB), () -> 1, node(1), () -> 0);
   }
 
   static Lease lease(long attempt, NodeId node, ComponentId component) {

@@ -161,7 +161,8 @@ final class EntityWiring {
             share.update(
                 sclerotia(),
                 reach.get().reachable().stream().map(NodeId::value).collect(Collectors.toSet())));
-    TaskQueue queue = new TaskQueue(QueueLimits.from(context.config()), share);
+    TaskQueue queue =
+        new TaskQueue(QueueLimits.from(context.config()), share, context.node(), System::nanoTime);
     context.live().follow(config -> queue.limit(QueueLimits.from(config)));
     return queue;
   }
