@@ -246,10 +246,10 @@ launch() {
       fi
     fi
   fi
-  if [[ "$role" == command ]]; then java+=(-XX:CompileThresholdScaling=4); fi
   # OwnProgram gives a detached warden the same flags.
+  if [[ "$role" =~ ^(command|warden)$ ]]; then java+=(-XX:CompileThresholdScaling=4); fi
   if [[ "$role" == warden && "$serves_journal" == false ]]; then
-    java+=(-Xms8m -XX:CompileThresholdScaling=4)
+    java+=(-Xms8m)
     if [[ "$is_worker" == true ]]; then java+=(-XX:TieredStopAtLevel=1); fi
   fi
   if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi

@@ -37,7 +37,8 @@ public final class FilesBench implements Callable<Integer> {
   private static final double MAX_MEMORY_GROWTH = 1.3;
   private static final double MEGA = 1_000_000;
   private static final Pattern CASE =
-      Pattern.compile("(one|three|worker|distant):([1-9][0-9]{0,4})(?::([1-9][0-9]{0,2}))?");
+      Pattern.compile(
+          "(one|warm|mixed|three|cassandra|worker|distant):([1-9][0-9]{0,4})(?::([1-9][0-9]{0,2}))?");
 
   @Mixin private final BenchOptions options = new BenchOptions();
   @Mixin private final LauncherOption launchers = new LauncherOption();
@@ -46,7 +47,7 @@ public final class FilesBench implements Callable<Integer> {
       names = "--cases",
       paramLabel = "FLEET:FILES[:BATCH]",
       split = ",",
-      defaultValue = "one:2000,three:2000,worker:2000,distant:2000,one:20000",
+      defaultValue = "one:2000,warm:2000,mixed:1020,three:2000,worker:2000,distant:2000,one:20000",
       description = "The fleets, numbers of files and sizes of groups (default: ${DEFAULT-VALUE}).")
   private List<String> cases = new ArrayList<>();
 
@@ -62,7 +63,7 @@ public final class FilesBench implements Callable<Integer> {
       Matcher parts = CASE.matcher(name);
       if (!parts.matches()) {
         throw new RunFailedException(
-            "--cases has '%s'; give one, three, worker or distant with 1 to 99999 files, like one:200"
+            "--cases has '%s'; give one, warm, mixed, three, cassandra, worker or distant with 1 to 99999 files, like one:200"
                 .formatted(name));
       }
       return new Case(
@@ -73,10 +74,13 @@ public final class FilesBench implements Callable<Integer> {
     }
 
     double maxByParallel() {
+      if (fleet == FilesRun.Fleet.MIXED) {
+        return 1.1;
+      }
       if (files < MANY_FILES) {
         return 4;
       }
-      return batch == 1 ? 2.5 : 1;
+      return batch == 1 ? 2.5 : fleet == FilesRun.Fleet.WARM ? 0.6 : 1;
     }
   }
 
@@ -88,7 +92,11 @@ public final class FilesBench implements Callable<Integer> {
           ofOneNode.clear();
           List<Row> rows = new ArrayList<>();
           for (Case each : cases.stream().map(Case::of).toList()) {
-            GzipWork work = new GzipWork(Files.createTempDirectory("mycelium-bench"), each.files());
+            GzipWork work =
+                new GzipWork(
+                    Files.createTempDirectory("mycelium-bench"),
+                    each.files(),
+                    each.fleet() == FilesRun.Fleet.MIXED);
             try {
               work.write();
               measure(launcher, each, work, rounds, new ProgressLines(progress, each.name() + ": "))
@@ -113,7 +121,7 @@ public final class FilesBench implements Callable<Integer> {
         parallel.add(work.parallel());
         xargs.add(work.xargs());
       }
-      runs.add(FilesRun.of(launcher, of.fleet(), work, of.batch()));
+      runs.add(FilesRun.of(launcher, options.home(), of.fleet(), work, of.batch()));
     }
     runs.sort(Comparator.comparingDouble(FilesRun::seconds));
     FilesRun median = runs.get(runs.size() / 2);
@@ -123,7 +131,7 @@ public final class FilesBench implements Callable<Integer> {
     } else {
       Row.Compared times = new Row.Compared("s", median.seconds(), Samples.of(parallel).median());
       Row byParallel = Row.limitedRatio(BENCH, "job, by GNU parallel", times, of.maxByParallel());
-      rows.add(of.fleet() == FilesRun.Fleet.ONE ? byParallel : byParallel.forInformation());
+      rows.add(of.fleet().isOneNode() ? byParallel : byParallel.forInformation());
       rows.add(
           Row.beside(
               BENCH, "job, beside xargs", "s", median.seconds(), Samples.of(xargs).median()));
@@ -169,7 +177,7 @@ public final class FilesBench implements Callable<Integer> {
 
   private List<Row> byOneNode(Case of, FilesRun run) {
     FilesRun one = ofOneNode.get(List.of(of.files(), of.batch()));
-    if (one == null) {
+    if (one == null || of.fleet().isOneNode()) {
       return List.of();
     }
     Row.Compared times = new Row.Compared("s", run.seconds(), one.seconds());

@@ -2,6 +2,7 @@ package io.mycelium.benchmarks.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.benchmarks.fixture.BareCassandra;
 import io.mycelium.benchmarks.fixture.DelayedLink;
 import io.mycelium.benchmarks.fixture.LoopbackMachines;
 import io.mycelium.benchmarks.measure.ProcessUsage;
@@ -12,6 +13,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.warden.WardenState;
+import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -41,30 +43,53 @@ record FilesRun(
     double commandBytes) {
   private static final Duration ROUND_TRIP = Duration.ofMillis(30);
 
+  private static final int WARM_UPS = 2;
+
   /** The fleets, by their names on the command line. */
   enum Fleet {
     /** One node. */
     ONE,
+    /** One node that has run {@link #WARM_UPS} such jobs over other files. */
+    WARM,
+    /** One node, with items that sleep. */
+    MIXED,
     /** Three nodes of one machine. */
     THREE,
+    /** The same on one Cassandra server. */
+    CASSANDRA,
     /** A node and a worker. */
     WORKER,
     /** One node, 30 ms away from the client. */
-    DISTANT
+    DISTANT;
+
+    boolean isOneNode() {
+      return this == ONE || this == WARM || this == MIXED;
+    }
   }
 
   double seconds() {
     return upload + run + fetch;
   }
 
-  static FilesRun of(Path launcher, Fleet fleet, GzipWork work, int batch)
+  /** {@code home} is the checkout, which has the script for Cassandra. */
+  static FilesRun of(Path launcher, Path home, Fleet fleet, GzipWork work, int batch)
       throws IOException, InterruptedException {
     Path folder = Files.createDirectory(work.folder().resolve("fleet"));
-    try (LoopbackMachines machines = LoopbackMachines.sandboxed(folder, launcher)) {
+    try (BareCassandra store =
+            fleet == Fleet.CASSANDRA
+                ? BareCassandra.start(home, Files.createDirectory(folder.resolve("cassandra")))
+                : null;
+        LoopbackMachines machines = LoopbackMachines.sandboxed(folder, launcher)) {
       Path data =
-          fleet == Fleet.WORKER
-              ? machines.found()
-              : machines.local("--nodes", fleet == Fleet.THREE ? "3" : "1");
+          store != null
+              ? machines.local(
+                  "--nodes",
+                  "3",
+                  "--journal",
+                  CassandraSettings.read(store.connectionFile()).orElseThrow().address().toString())
+              : fleet == Fleet.WORKER
+                  ? machines.found()
+                  : machines.local("--nodes", fleet == Fleet.THREE ? "3" : "1");
       if (fleet == Fleet.WORKER) {
         var _ = machines.joinWorker("");
       }
@@ -89,6 +114,12 @@ record FilesRun(
       try (DelayedLink link = new DelayedLink(URI.create(node.http()), ROUND_TRIP)) {
         if (fleet == Fleet.DISTANT) {
           job.environment().put("MYCELIUM_URL", link.url());
+        }
+        for (int number = 1; fleet == Fleet.WARM && number <= WARM_UPS; number++) {
+          Path own = Files.createDirectory(folder.resolve("warm-up-" + number));
+          GzipWork other = new GzipWork(own, work.files() + number, false);
+          other.write();
+          var _ = timed(job, other, node.pid());
         }
         return timed(job, work, node.pid());
       }

@@ -13,8 +13,12 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.zip.GZIPInputStream;
 
-/** The work of {@link FilesBench}: text files in {@code in}, to be compressed into {@code out}. */
-record GzipWork(Path folder, int files) {
+/**
+ * The work of {@link FilesBench}: text files in {@code in}, to be compressed into {@code out}.
+ *
+ * @param isMixed whether every fiftieth item sleeps for 5 s, and each other one for 10 ms
+ */
+record GzipWork(Path folder, int files, boolean isMixed) {
   static final String COMPONENT = "bench-gzip";
   private static final int FILE_BYTES = 4096;
 
@@ -34,7 +38,13 @@ record GzipWork(Path folder, int files) {
         "component: %s\noperations:\n  main: {command: [sh, main.sh]}\n".formatted(COMPONENT));
     Files.writeString(
         program().resolve("main.sh"),
-        "gzip -c \"$MYCELIUM_INPUTS\"/* >\"$MYCELIUM_OUTPUTS/out.gz\"\n");
+        sleep("$(echo \"$MYCELIUM_INPUTS\"/*)")
+            + "gzip -c \"$MYCELIUM_INPUTS\"/* >\"$MYCELIUM_OUTPUTS/out.gz\"\n");
+  }
+
+  /** The commands that come before the compression of this file. */
+  private String sleep(String file) {
+    return isMixed ? "case %s in *[05]0) sleep 5 ;; *) sleep 0.01 ;; esac; ".formatted(file) : "";
   }
 
   Path program() {
@@ -43,12 +53,14 @@ record GzipWork(Path folder, int files) {
 
   /** The seconds that GNU parallel takes. */
   double parallel() throws IOException, InterruptedException {
-    return baseline("parallel -j$(nproc) --joblog log 'gzip -c in/{} >out/{}.gz'");
+    return baseline(
+        "parallel -j$(nproc) --joblog log '%sgzip -c in/{} >out/{}.gz'".formatted(sleep("{}")));
   }
 
   /** The seconds that xargs takes. */
   double xargs() throws IOException, InterruptedException {
-    return baseline("xargs -P$(nproc) -I{} sh -c 'gzip -c in/{} >out/{}.gz'");
+    return baseline(
+        "xargs -P$(nproc) -I{} sh -c '%sgzip -c in/{} >out/{}.gz'".formatted(sleep("{}")));
   }
 
   private double baseline(String command) throws IOException, InterruptedException {

@@ -108,7 +108,9 @@ public final class OwnProgram {
   public static List<String> warden(List<String> options, MachineKind kind) {
     List<String> flags =
         switch (kind) {
-          case EMBEDDED_JOURNAL -> cacheFlags(WARDEN_CACHE, true);
+          case EMBEDDED_JOURNAL ->
+              Stream.concat(cacheFlags(WARDEN_CACHE, true).stream(), Stream.of(COMPILE_LATER))
+                  .toList();
           // Backups need the C2 compiler.
           case DATABASE -> List.of(SMALL_HEAP, COMPILE_LATER);
           case WORKER -> List.of(SMALL_HEAP, COMPILE_LATER, "-XX:TieredStopAtLevel=1");
@@ -168,7 +170,7 @@ public final class OwnProgram {
         && !flag.startsWith(CACHE)
         && !flag.startsWith(CACHE_OUTPUT)
         && !flag.equals(SMALL_HEAP)
-        // Only commands have their cache at a fixed address. They and some wardens compile less.
+        // Only commands have their cache at a fixed address. They and wardens compile less.
         && !flag.equals("-XX:ArchiveRelocationMode=0")
         && !flag.matches("-XX:(TieredStopAtLevel=1|CompileThresholdScaling=4|-AOTReplayTraining)");
   }
