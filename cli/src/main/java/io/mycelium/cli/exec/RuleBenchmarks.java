@@ -30,11 +30,11 @@ final class RuleBenchmarks {
     return """
       begun=$(mktemp) && (
       %s
-      ) && find . -name '.?*' -prune -o -type f -newer "$begun" -size -%dc -exec sh -c '
+      ) && { find . -name '.?*' -prune -o -type f -newer "$begun" -size -%dc -exec sh -c '
         for file; do
           line= && IFS= read -r line <"$file"
           case $line in "%s"*) mkdir -p "$0/${file%%/*}" && cp "$file" "$0/$file" || exit ;; esac
-        done' %s {} +
+        done' %s {} + || true; }
       """
         .formatted(script, MAX_BYTES, HEADING, FOLDER);
   }
@@ -47,7 +47,11 @@ final class RuleBenchmarks {
     }
     List<Path> copies;
     try (Stream<Path> all = Files.walk(folder)) {
-      copies = all.filter(Files::isRegularFile).toList();
+      // Hidden are the drafts of another call.
+      copies =
+          all.filter(Files::isRegularFile)
+              .filter(copy -> !("/" + folder.relativize(copy)).contains("/."))
+              .toList();
     }
     for (Path copy : copies) {
       Path target = workdir.resolve(folder.relativize(copy));

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +92,9 @@ final class AttemptLimits {
           bytes > slot.node().programs().maxDiskBytes() || freeBytes < RESERVE_BYTES;
       checkDisk(
           "wrote",
-          mayExceed && slot.program().runsCommands() ? bytes - holeBytes(written) : bytes,
+          mayExceed && slot.program().runsCommands()
+              ? bytesWithoutHoles(written).orElse(bytes)
+              : bytes,
           freeBytes);
       if (overQuota == null) {
         overQuota = slot.state().overQuota();
@@ -175,26 +178,32 @@ final class AttemptLimits {
   }
 
   /**
-   * The bytes that take no disk space in files without any permission. A workflow's job has such a
-   * file in the place of each that was not sent. Java can't read the blocks of a file.
+   * The size of the files, of which those without any permission count by their blocks. A
+   * workflow's job has such a file in the place of each that was not sent. Java can't read the
+   * blocks of a file, so this is empty without GNU find.
    */
-  static long holeBytes(List<Path> paths) {
+  static OptionalLong bytesWithoutHoles(List<Path> paths) {
     List<String> command = new ArrayList<>(List.of("find"));
     paths.forEach(path -> command.add(path.toAbsolutePath().toString()));
-    command.addAll(List.of("-type", "f", "-perm", "0", "-printf", "%s %b\n"));
-    try (BufferedReader sizes =
+    command.addAll(List.of("-printf", "%y %m %s %b\n"));
+    try (BufferedReader files =
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start()
             .inputReader()) {
-      return sizes
+      return files
           .lines()
           .map(line -> line.split(" ", -1))
           .mapToLong(
-              file -> Math.max(0, Long.parseLong(file[0]) - Long.parseLong(file[1]) * BLOCK_BYTES))
-          .sum();
+              file ->
+                  file[0].equals("d")
+                      ? 0
+                      : file[1].equals("0")
+                          ? Long.parseLong(file[3]) * BLOCK_BYTES
+                          : Long.parseLong(file[2]))
+          .reduce(Long::sum);
     } catch (IOException | UncheckedIOException _) {
-      return 0;
+      return OptionalLong.empty();
     }
   }
 

@@ -149,6 +149,8 @@ final class SandboxTraces {
       try (Stream<Path> below = Files.walk(folders.temporary().resolve(top))) {
         for (Path each : below.sorted().toList()) {
           state.add(folders.temporary().relativize(each));
+          // Process 1 would stay in a working directory that an item has replaced.
+          state.add(Files.getAttribute(each, "unix:ino", LinkOption.NOFOLLOW_LINKS));
           state.add(Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) ? attributes(each) : "");
         }
       }

@@ -138,6 +138,7 @@ final class SharedSandbox {
       if (sandbox != null) {
         var _ = sandbox.end();
       }
+      FileTree.delete(folders.overlay());
       return Optional.empty();
     } finally {
       FileTree.delete(start);
@@ -176,7 +177,8 @@ final class SharedSandbox {
   /**
    * Ends with the first status, if a child finds other processes and can't open the shell's memory.
    * At the end of its commands, the shell exits with the last status. Its one variable has a name
-   * that is reserved.
+   * that is reserved. The one program that it runs gets none of its pipes, and no library from a
+   * folder that an item can write.
    */
   private static String prologue(String ending) {
     // Only a node that runs as root covers /proc/sys, since that rules out nested sandboxes.
@@ -188,6 +190,7 @@ final class SharedSandbox {
       exec 3>&2 2>/dev/null 4>%1$s
       none() { read -r _ && ! read -r _; }
       settings() {
+        exec </dev/null 3>&- 4>&-; unset LD_PRELOAD LD_LIBRARY_PATH LD_AUDIT GCONV_PATH
         cd /proc/sys/kernel && command -p cat shmmax shmall shmmni shm_rmid_forced \
           msgmax msgmni msgmnb sem pid_max ../fs/mqueue/*
       }
@@ -196,7 +199,7 @@ final class SharedSandbox {
         set -- $1 %2$s/* %2$s/.[!.]* %2$s/..?*
         [ ! -e "$2" ] && [ ! -e "$3" ] && [ ! -e "$4" ] &&
           none </proc/sysvipc/shm && none </proc/sysvipc/msg && none </proc/sysvipc/sem &&
-          true 5>/proc/self/fd/1 6>/proc/self/fd/3 && %4$s || exit $1
+          true 5>/proc/self/fd/1 6>/proc/self/fd/3 && %4$s && ! kill -0 -1 || exit $1
         printf %%03d $1 >&4; return $1
       }
       ( (kill -0 -1 && ! true </proc/1/mem) && true) || exit 1; ended 0

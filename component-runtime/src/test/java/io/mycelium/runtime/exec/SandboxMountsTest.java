@@ -133,6 +133,31 @@ final class SandboxMountsTest {
   }
 
   @Test
+  void itemInAnImage_thatReplacesItsWorkingDirectory_leavesTheNextOneItsOwn() throws IOException {
+    Files.createSymbolicLink(tree.resolve("bin/cat"), Path.of("busybox"));
+    open(PATH);
+    var _ = node.image(tree);
+    node.shareSandboxes();
+    node.sandbox = new SandboxSpec("", Map.of("run", "/tmp/work"), List.of(), List.of(), null);
+    LoadedSlot slot = node.load("", "sh", "-c", "eval \"$(cat)\"");
+    node.keepASandbox(slot, "echo $$");
+
+    assertThat(node.start(slot, "cd /; busybox rmdir /tmp/work; busybox mkdir /tmp/work").text())
+        .isEmpty();
+
+    assertThat(node.start(slot, "echo new >file; cat file").text()).isEqualTo("new\n");
+  }
+
+  @Test
+  void itemInAnImage_whoseSandboxCannotBeShared_getsItsOwn() throws IOException {
+    open(onlyBubblewrap("case \"$*\" in *--mqueue*) exit 1; esac") + ":" + PATH);
+    var _ = node.image(tree);
+    node.shareSandboxes();
+
+    assertThat(node.run("echo $$").text()).isEqualTo("2\n");
+  }
+
+  @Test
   void itemsWithACondaEnvironment_shareASandbox_untilItIsUnpackedAgain() throws IOException {
     Files.writeString(tree.resolve("version"), "1\n");
     open(PATH);
