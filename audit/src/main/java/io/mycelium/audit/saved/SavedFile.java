@@ -36,7 +36,7 @@ public record SavedFile(Path path, JournalReader journal, Supplier<String> basis
   private static final Logger LOG = LoggerFactory.getLogger(SavedFile.class);
 
   /** Raised when the content of a view changes within one version of the program. */
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
   private static final int MAX_POSITION_BYTES = 128;
 

@@ -9,11 +9,9 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.routes.TaskStatusFacts;
 import io.mycelium.runtime.lifecycle.Attempts;
 import io.mycelium.runtime.lifecycle.ComponentState;
 import io.mycelium.runtime.lifecycle.InstanceId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -91,13 +89,7 @@ public final class RecordedViews {
     TaskEvent.AttemptFailed failure = state.order().failure();
     String lostBecause =
         failure != null && failure.attempt() == state.attempt() ? failure.reason() : line.reason();
-    TaskLine.Submission submission = line.submission();
-    Instant ended = line.hasEnded() ? Instant.ofEpochMilli(line.changedMs()) : null;
-    return TaskView.submitted(
-            TaskView.of(decrypt.apply(described(state, lostBecause)), line.node()),
-            submission.components().getFirst(),
-            Instant.ofEpochMilli(submission.timeMs()))
-        .with(new TaskStatusFacts.Listed(submission.operation(), ended));
+    return TaskView.of(decrypt.apply(described(state, lostBecause)), line);
   }
 
   /** Leaves out the fields that no view shows, which are most of a busy instance's state. */

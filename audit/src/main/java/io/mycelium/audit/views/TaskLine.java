@@ -9,6 +9,7 @@ import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,7 +30,8 @@ public record TaskLine(
     String node,
     String reason,
     String code,
-    long changedMs) {
+    long changedMs,
+    Earlier earlier) {
   /** The start of the persistence id of every task. */
   public static final String ID_PREFIX = TaskActor.KEY.name() + "|";
 
@@ -72,7 +74,38 @@ public record TaskLine(
     }
   }
 
-  /** A summary without a code. */
+  /**
+   * The facts of a task's earlier attempts.
+   *
+   * @param nodes the last few nodes that had one, each once, the latest last
+   * @param retriedMs the time of the last retry on request; 0 without one
+   */
+  public record Earlier(List<String> nodes, long retriedMs) {
+    private static final int MAX_NODES = 16;
+
+    /** Most lines share this value, so that it takes no memory of its own. */
+    private static final Earlier NONE = new Earlier(List.of(), 0);
+
+    private static Earlier read(SavedInput in) {
+      List<String> nodes = new ArrayList<>();
+      in.each(() -> nodes.add(in.sharedText()));
+      Earlier read = new Earlier(List.copyOf(nodes), in.number());
+      return read.equals(NONE) ? NONE : read;
+    }
+
+    private Earlier leaving(String node) {
+      if (node.isEmpty()) {
+        return this;
+      }
+      List<String> all = new ArrayList<>(nodes);
+      all.remove(node);
+      all.add(node);
+      int excess = Math.max(0, all.size() - MAX_NODES);
+      return new Earlier(List.copyOf(all.subList(excess, all.size())), retriedMs);
+    }
+  }
+
+  /** A summary without a code or earlier attempts. */
   public TaskLine(
       Submission submission,
       String state,
@@ -80,7 +113,7 @@ public record TaskLine(
       String node,
       String reason,
       long changedMs) {
-    this(submission, state, attempt, node, reason, "", changedMs);
+    this(submission, state, attempt, node, reason, "", changedMs, Earlier.NONE);
   }
 
   /** Reads what {@link #write} wrote. */
@@ -92,13 +125,15 @@ public record TaskLine(
         in.sharedText(),
         in.sharedText(),
         in.sharedText(),
-        submission.timeMs() + in.number());
+        submission.timeMs() + in.number(),
+        Earlier.read(in));
   }
 
   /** Writes this line without its submission. */
   public void write(SavedOutput out) {
     out.sharedText(state).number(attempt).sharedText(node).sharedText(reason).sharedText(code);
     out.number(changedMs - submission.timeMs());
+    out.each(earlier.nodes(), out::sharedText).number(earlier.retriedMs());
   }
 
   /** Replays a task from its own events, up to and including the sequence number {@code upTo}. */
@@ -167,13 +202,19 @@ public record TaskLine(
     return switch (TaskCipher.withoutMessage(event)) {
       case TaskEvent.Placed placed ->
           new TaskLine(
-              submission, "placed", placed.attempt(), placed.node().value().intern(), "", timeMs);
+              submission,
+              "placed",
+              placed.attempt(),
+              placed.node().value().intern(),
+              "",
+              "",
+              timeMs,
+              earlier.leaving(node));
       case TaskEvent.Retried retried ->
-          new TaskLine(submission, "submitted", retried.attempt(), "", "", timeMs);
-      case TaskEvent.AttemptLost lost ->
-          new TaskLine(submission, "submitted", lost.attempt(), "", lost.reason(), timeMs);
+          waiting(retried.attempt(), "", timeMs, new Earlier(earlier.nodes(), timeMs));
+      case TaskEvent.AttemptLost lost -> waiting(lost.attempt(), lost.reason(), timeMs, earlier);
       case TaskEvent.AttemptFailed failed ->
-          new TaskLine(submission, "submitted", failed.attempt(), "", failed.reason(), timeMs);
+          waiting(failed.attempt(), failed.reason(), timeMs, earlier);
       case TaskEvent.Running _ -> at("running", "", timeMs);
       case TaskEvent.Paused pause -> at("running", "paused: " + pause.reason(), changedMs);
       case TaskEvent.Adopted _ -> at("running", "", changedMs);
@@ -187,7 +228,8 @@ public record TaskLine(
               node,
               failed.reason(),
               Objects.requireNonNullElse(failed.code(), "").intern(),
-              timeMs);
+              timeMs,
+              earlier);
       case TaskEvent.Cancelled cancelled -> at("cancelled", cancelled.reason(), timeMs);
       case TaskEvent.Submitted _,
           TaskEvent.Rebound _,
@@ -203,6 +245,11 @@ public record TaskLine(
   }
 
   private TaskLine at(String next, String because, long timeMs) {
-    return new TaskLine(submission, next, attempt, node, because, timeMs);
+    return new TaskLine(submission, next, attempt, node, because, "", timeMs, earlier);
+  }
+
+  private TaskLine waiting(long last, String because, long timeMs, Earlier before) {
+    return new TaskLine(
+        submission, "submitted", last, "", because, "", timeMs, before.leaving(node));
   }
 }

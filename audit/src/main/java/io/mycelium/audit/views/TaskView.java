@@ -61,13 +61,16 @@ public final class TaskView {
   private static Resource submitted(Resource task, TaskLine line) {
     TaskLine.Submission submission = line.submission();
     Instant ended = line.hasEnded() ? Instant.ofEpochMilli(line.changedMs()) : null;
+    TaskLine.Earlier earlier = line.earlier();
+    Instant retried = earlier.retriedMs() == 0 ? null : Instant.ofEpochMilli(earlier.retriedMs());
+    List<String> nodes = earlier.nodes().isEmpty() ? null : earlier.nodes();
     return submitted(
-        task.with(new TaskStatusFacts.Listed(submission.operation(), ended)),
+        task.with(new TaskStatusFacts.Listed(submission.operation(), ended, retried, nodes)),
         submission.components().getFirst(),
         Instant.ofEpochMilli(submission.timeMs()));
   }
 
-  static Resource submitted(Resource task, String component, Instant time) {
+  private static Resource submitted(Resource task, String component, Instant time) {
     return task.with(new TaskStatusFacts.Origin(component, time));
   }
 

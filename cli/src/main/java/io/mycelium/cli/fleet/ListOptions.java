@@ -24,7 +24,10 @@ final class ListOptions {
   @Option(names = "--component", description = "Only those of this component.")
   private @Nullable String component;
 
-  @Option(names = "--on", paramLabel = "NODE", description = "Only those on this node.")
+  @Option(
+      names = "--on",
+      paramLabel = "NODE",
+      description = "Only those on this node. Without --state, also the tasks that have left it.")
   private @Nullable String node;
 
   @Option(

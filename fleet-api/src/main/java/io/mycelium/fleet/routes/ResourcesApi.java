@@ -175,7 +175,11 @@ public final class ResourcesApi {
     return new Detail[] {
       query("state", String.class, "Only those in this state" + refused),
       query("component", String.class, "Only those of this component" + refused),
-      query("node", String.class, "Only those on this node, by name or id" + refused),
+      query(
+          "node",
+          String.class,
+          "Only those on this node, by name or id, and without a state also the tasks that have left it"
+              + refused),
       query("since", String.class, "Only those submitted or logged from this time on" + refused),
       query("until", String.class, "Only those submitted or logged before this time" + refused),
       query("search", String.class, "Only those whose name contains this text, in any case"),

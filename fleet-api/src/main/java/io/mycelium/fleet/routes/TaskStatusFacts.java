@@ -92,7 +92,10 @@ public sealed interface TaskStatusFacts extends ApiRecord {
 
   /** The further facts of a task in a list. */
   record Listed(
-      String operation, @Field("When it ended; left out while it is open") @Nullable Instant ended)
+      String operation,
+      @Field("When it ended; left out while it is open") @Nullable Instant ended,
+      @Field("When it was last retried on request") @Nullable Instant retried,
+      @Field("The last 16 nodes that had an earlier attempt") @Nullable List<String> earlierNodes)
       implements TaskStatusFacts {}
 
   /** The version, signer and submitter of a task. */

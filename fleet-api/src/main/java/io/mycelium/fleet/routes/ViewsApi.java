@@ -27,7 +27,7 @@ public final class ViewsApi {
               "/v1/task-counts",
               "countTasks",
               json(JsonNode.class, Long.class),
-              "The number of listed tasks in each state; the filters select them, apart from the state")
+              "The number of listed tasks in each state; the filters select them, apart from the state. Those that have left the node count as moved")
           .with(ResourcesApi.filters())
           .fails(INVALID);
 

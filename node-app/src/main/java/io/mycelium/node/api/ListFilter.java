@@ -16,6 +16,7 @@ public final class ListFilter {
   private static final String STATE = "state";
   private static final String COMPONENT = "component";
   private static final String NODE = "node";
+  private static final String EARLIER_NODES = "earlier-nodes";
   private static final String TIME = "time";
 
   private ListFilter() {}
@@ -84,7 +85,8 @@ public final class ListFilter {
     String time = item.text(facts.getOrDefault(TIME, TIME));
     return has(item, facts.getOrDefault(STATE, STATE), query.state())
         && has(item, facts.getOrDefault(COMPONENT, COMPONENT), query.component())
-        && has(item, facts.getOrDefault(NODE, NODE), query.node())
+        && (has(item, facts.getOrDefault(NODE, NODE), query.node())
+            || (query.state().isEmpty() && has(item, EARLIER_NODES, query.node())))
         && (!isTimed(query) || (!time.isEmpty() && query.covers(Instant.parse(time))));
   }
 

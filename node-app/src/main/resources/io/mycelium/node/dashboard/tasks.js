@@ -5,7 +5,7 @@ import { charts } from './charts.js';
 import { byText, capital, count, duration, headline, localTime, nodeName, now, plural, sum } from './format.js';
 import { changed, route, setQuery } from './route.js';
 import { factsOf, need, redraw, watch } from './store.js';
-import { badge, componentLink, el, empty, filter, header, link, meter, nodeLink, searchBox, table, taskLink, when, whyLink } from './ui.js';
+import { badge, componentLink, el, empty, filter, header, link, meter, nodeLink, notice, searchBox, table, taskLink, when, whyLink } from './ui.js';
 
 const STATES = ['submitted', 'placed', 'running', 'cancelling', 'succeeded', 'failed', 'cancelled'];
 const PERIODS = [['-15m', 'Last 15 minutes'], ['-1h', 'Last hour'], ['-24h', 'Last 24 hours'], ['-7d', 'Last 7 days']];
@@ -27,17 +27,26 @@ export function taskFilters(counts, ...more) {
       capital(state || 'all'), counts && el('span.count', count(number)));
   return [
     el('.tabs', { role: 'group', 'aria-label': 'State' },
-      tab('', sum(STATES, (state) => counts?.[state] ?? 0)), STATES.map((state) => tab(state, counts?.[state] ?? 0))),
+      tab('', sum(Object.values(counts ?? {}), Number)), STATES.map((state) => tab(state, counts?.[state] ?? 0))),
     el('.filters', searchBox('Search task ids'),
       filter('component', components.map((is) => [is.component, is.component])),
       filter('node', nodes.map((is) => [is.node, nodeName(is.node)]).sort(byText(([, name]) => name))), more),
+    counts?.moved > 0 && notice('plain', `${plural(counts.moved, 'task')} ${counts.moved > 1 ? 'have' : 'has'} left ${nodeName(route.query.node)}. Only the tab All lists such tasks.`),
   ];
 }
 
-/** From the submission to the end, or to now. */
+/** From the submission or the last retry to the end, or to now. */
 function took(task, at) {
   const end = task.ended ?? (hasEnded(task) ? undefined : at ?? now());
-  return end && duration(new Date(end) - Date.parse(task.submitted));
+  return end && [duration(new Date(end) - Date.parse(task.retried ?? task.submitted)), task.retried && el('.note', 'since its retry')];
+}
+
+function placeOf(task) {
+  const others = task['earlier-nodes']?.filter((node) => node !== task.node) ?? [];
+  const asked = route.query.node ?? route.parts[1];
+  const shown = others.find((node) => node === asked || nodeName(node) === asked) ?? others.at(-1);
+  return [nodeLink(task.node), task.attempt > 1 && el('.note', `attempt ${task.attempt}`),
+    others.length > 0 && el('.note', { title: others.map(nodeName).join(', ') }, 'earlier on ', nodeLink(shown), others.length > 1 && ` and ${others.length - 1} more`)];
 }
 
 const checkbox = (label, tasks) => el('input', {
@@ -65,9 +74,9 @@ function selection(tasks) {
 export const taskTable = (tasks, whenEmpty, at, selectable) => table(tasks, (task) => task.task, [
   ...(selectable ? [[checkbox('Select all', tasks), (task) => checkbox(`Select ${task.task}`, [task]), 'check']] : []),
   ['Task', (task) => taskLink(task.task), 'id'],
-  ['State', (task) => [badge(task.state), task.state === 'running' && task.progress > 0 && meter(task.progress, 'busy')]],
+  ['State', (task) => [badge(task.paused ? 'paused' : task.state), task.state === 'running' && task.progress > 0 && meter(task.progress, 'busy')]],
   ['Component', (task) => [componentLink(task.component), el('.note', task.operation)], 'nowrap'],
-  ['Node', (task) => [nodeLink(task.node), task.attempt > 1 && el('.note', `attempt ${task.attempt}`)], 'nowrap'],
+  ['Node', placeOf, 'nowrap'],
   ['Submitted', (task) => (at ? localTime(task.submitted) : when(task.submitted)), at ? '' : 'nowrap'],
   ['Duration', (task) => took(task, at), 'nowrap'],
   ['Detail', (task) => headline(task.reason), 'detail'],

@@ -58,13 +58,19 @@ public final class TaskBoard extends MemoryView<TaskIndex> {
     return current(index -> index.all().stream().filter(test).toList());
   }
 
-  /** The number of tasks in each state that pass the other filters of a query. */
+  /**
+   * The number of tasks in each state that pass the other filters of a query. Those that have left
+   * its node count as {@code moved}.
+   */
   public Map<String, Long> countsByState(ListQuery query) {
     return current(
         index ->
             index.all().stream()
                 .filter(line -> TaskIndex.passes(line, "", query))
-                .collect(Collectors.groupingBy(TaskLine::state, Collectors.counting())));
+                .collect(
+                    Collectors.groupingBy(
+                        line -> TaskIndex.isElsewhere(line, query) ? "moved" : line.state(),
+                        Collectors.counting())));
   }
 
   /** Replays one task from its own events, whether or not the list still includes it. */

@@ -172,9 +172,20 @@ public final class TaskIndex implements Fold {
     return Long.parseLong(query.cursor());
   }
 
+  /** Whether a query names a node, and the task's current or final attempt is not there. */
+  static boolean isElsewhere(TaskLine line, ListQuery query) {
+    return !query.node().isEmpty() && !query.node().equals(line.node());
+  }
+
+  /**
+   * Whether a task passes the filters. A task that has left a node has no state there.
+   *
+   * <p>INVARIANT: a drain waits for the tasks in an open state on its node, and for no others.
+   */
   static boolean passes(TaskLine line, String state, ListQuery query) {
     return (state.isEmpty() || state.equals(line.state()))
-        && (query.node().isEmpty() || query.node().equals(line.node()))
+        && (!isElsewhere(line, query)
+            || (state.isEmpty() && line.earlier().nodes().contains(query.node())))
         && (query.component().isEmpty()
             || line.submission().components().contains(query.component()))
         && query.sees(line.submission().components().getFirst())

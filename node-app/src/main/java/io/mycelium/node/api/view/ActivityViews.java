@@ -57,7 +57,8 @@ public final class ActivityViews {
         int last = task.hasEnded() ? stepOf.applyAsInt(task.changedMs()) : STEPS - 1;
         succeeded[last] += task.state().equals("succeeded") ? 1 : 0;
         failed[last] += task.state().equals("failed") ? 1 : 0;
-        open[stepOf.applyAsInt(task.submission().timeMs())]++;
+        long openedMs = Math.max(task.submission().timeMs(), task.earlier().retriedMs());
+        open[stepOf.applyAsInt(openedMs)]++;
         open[last + 1]--;
       }
     }

@@ -16,6 +16,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.views.TaskLine;
+import io.mycelium.audit.views.TaskView;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.machine.settings.ViewSettings;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +83,38 @@ final class TaskBoardTest {
         .containsExactly("b");
     assertThatThrownBy(() -> board.page(filter("done", "", "")))
         .hasMessageContainingAll("'done'", "succeeded");
+  }
+
+  @Test
+  void page_ofANodeThatATaskHasLeft_hasItUnlessAStateIsAsked() {
+    ListQuery ofTwo = filter("", "", TWO.value());
+    write("c", new TaskEvent.AttemptLost(1, "its node is lost", false));
+    assertThat(names(board(ALL), ofTwo)).containsExactly("b", "c");
+
+    write("c", new TaskEvent.Placed(2, ONE, 1, List.of()));
+    board(ALL).save();
+    TaskBoard restarted = board(ALL);
+
+    assertThat(names(restarted, ofTwo)).containsExactly("b", "c");
+    assertThat(restarted.countsByState(ofTwo)).isEqualTo(Map.of("succeeded", 1L, "moved", 1L));
+    // A drain waits for these.
+    assertThat(names(restarted, filter("placed", "", TWO.value()))).isEmpty();
+    assertThat(names(restarted, filter("placed", "", ONE.value()))).containsExactly("c");
+  }
+
+  @Test
+  void page_ofARetriedTask_hasTheTimeOfTheRetry_andEachEarlierNodeOnce() {
+    write("a", new TaskEvent.Retried(1, CAUSE));
+    write("a", new TaskEvent.Placed(2, ONE, 1, List.of()));
+    write("a", new TaskEvent.Placed(3, TWO, 1, List.of()));
+    board(ALL).save();
+
+    List<TaskLine> lines = board(ALL).page(ListQuery.ALL).lines();
+
+    assertThat(TaskView.of(lines.getFirst()).facts())
+        .containsEntry("retried", Instant.ofEpochSecond(9).toString())
+        .containsEntry("earlier-nodes", List.of(ONE.value()));
+    assertThat(TaskView.of(lines.getLast()).facts()).doesNotContainKeys("retried", "earlier-nodes");
   }
 
   @Test

@@ -81,6 +81,21 @@ final class TimelineTest {
   }
 
   @Test
+  void at_ofANodeThatATaskHasLeft_hasThatTask_alsoInAReplay() {
+    ListQuery query = new ListQuery("", "", NODE.value(), null, null, false, 1, "");
+    log.at(47);
+    for (int n = 0; n < 100; n++) {
+      log.submit("waiting" + n, "counter");
+    }
+
+    for (long capacity : List.of(10_000L, 50L)) {
+      assertThat(at(timeline(capacity), 45, query).path("tasks").findValuesAsText("task"))
+          .containsExactly("t1");
+    }
+    assertThat(replayed).containsExactly(second(45));
+  }
+
+  @Test
   void at_withASearch_pagesTheNewestFirst() {
     Timeline timeline = timeline(Timeline.CAPACITY);
     JsonNode first = at(timeline, 25, search("")).path("tasks");
