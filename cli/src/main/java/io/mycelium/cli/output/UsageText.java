@@ -50,6 +50,10 @@ final class UsageText {
                   ? ""
                   : " read, and %d not yet; repeat the command to read on".formatted(unread)));
     }
+    int reused = usage.path("reused").asInt();
+    if (reused > 0) {
+      lines.add("reused items: %d, counted with the figures of earlier work".formatted(reused));
+    }
     Function<Figure, String> value =
         figure -> isSummary ? spread(figure, usage) : single(figure, usage);
     FIGURES.stream()

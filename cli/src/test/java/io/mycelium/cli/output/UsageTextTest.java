@@ -37,8 +37,9 @@ final class UsageTextTest {
             described(
                 List.of(
                     Resource.of(
-                        "align", new UsageSummaryFacts(5, 7, null, null, memory, null, null)))))
+                        "align", new UsageSummaryFacts(5, 7, 3, null, null, memory, null, null)))))
         .contains("step align, ended items: 5 read, and 7 not yet")
+        .contains("reused items: 3, counted with the figures of earlier work")
         .contains(
             "peak memory median about 1.0 MiB, maximum 3.0 MiB (4 measured, 2 of them sampled)")
         .doesNotContain("duration");

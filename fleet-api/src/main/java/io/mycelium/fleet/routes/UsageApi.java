@@ -43,6 +43,8 @@ public final class UsageApi {
   public record UsageSummaryFacts(
       @Field("The ended items that were read, failed and reused ones included") int items,
       @Field("The ended items that the figures do not cover yet") int unread,
+      @Field("Of a step: its reused items, which count with the figures of earlier work")
+          @Nullable Integer reused,
       @Nullable UsageSpread durationMs,
       @Nullable UsageSpread processorMs,
       @Nullable UsageSpread peakMemoryBytes,

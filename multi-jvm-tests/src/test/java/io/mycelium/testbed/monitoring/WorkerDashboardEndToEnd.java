@@ -45,6 +45,7 @@ final class WorkerDashboardEndToEnd {
         split: {run: books/split}
         count: {run: books/count, each: split/*.txt, parallel: 2, options: {retries: 0}}
         total: {run: books/count, files: [count, split/a.txt]}
+        report: {run: books/count, files: total}
       """;
 
   @AutoClose private final WorkerFleet fleet = new WorkerFleet();
@@ -130,7 +131,11 @@ final class WorkerDashboardEndToEnd {
 
     show(page, "[data-step=count]", "1 failed, 1 ran of 2 items");
     browser.await("[data-step=total]", "stopped");
-    browser.await(".time-line", "split", "count");
+    browser.await(".time-line", "split", "count", "a.txt", "<b>.txt");
+    Screenshots.take(browser, "worker-time-line", ".graph");
+    String overflow =
+        "const is = document.querySelector('.graph'); return is.scrollWidth - is.clientWidth";
+    assertThat(browser.script(overflow).asInt()).as("the hidden width of four steps").isZero();
     browser.await(".used", "count", "median", "maximum");
     assertThat(
             browser
@@ -155,13 +160,19 @@ final class WorkerDashboardEndToEnd {
     browser.click("//tr[td='List 2 of files']//button");
     browser.await("tbody", "List 1 of files", "<b>.txt");
 
-    Files.writeString(file, "# <b>long</b>\n".repeat(400) + "steps: {split: {run: books/split}}\n");
+    Files.writeString(
+        file,
+        "# <b>long</b>\n".repeat(400)
+            + "steps: {split: {run: books/split}, many: {run: books/count, each: split/99*}}\n");
     started = fleet.verbs().done("pipelines", "run", file.toString(), "--detach");
-    show(
-        "tasks/" + started.replaceFirst("(?s).*pipelines follow (\\S+).*", "$1"),
-        "pre.pipeline",
-        "# <b>long</b>",
-        "books/split");
+    String second = started.replaceFirst("(?s).*pipelines follow (\\S+).*", "$1");
+    show("tasks/" + second, "pre.pipeline", "# <b>long</b>", "books/split");
+    browser.await(".used", "1 reused", "Reused items count with the figures");
+    browser.await("h1", "succeeded");
+    browser.await(".used tr:last-child td:nth-child(2)", "11");
+    assertThat(browser.text(".span:not(.dense) .name")).as("the longest of many").matches("99\\d?");
+    Screenshots.take(browser, "worker-reused", ".graph");
+    assertThat(run("describe task " + second)).contains("reused items: 1");
 
     Path lines = Files.writeString(folder.resolve("lines"), "one\n");
     fleet

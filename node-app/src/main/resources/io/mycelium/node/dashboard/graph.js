@@ -1,7 +1,7 @@
 // Where the steps of a run and the edges between them are drawn, in pixels.
 import { groups, sum } from './format.js';
 
-const WIDTH = 204;
+const WIDTH = 200;
 const GAP_X = 40;
 const GAP_Y = 20;
 

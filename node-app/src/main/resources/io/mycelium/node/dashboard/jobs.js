@@ -93,6 +93,6 @@ export function jobView(name) {
       ['Reason', named(job.reason)], ['Warnings', job.warnings?.join('. ')]),
     section('Items', states('waiting', 'running', 'succeeded', 'failed'),
       table(factsOf(items), (is) => `${is.item} ${is.task}`, ITEM_COLUMNS, empty('No such items')), pager(items)),
-    usage && summaries('Job', [usage]),
+    usage && summaries('Job', [{ ...usage, facts: { ...usage.facts, reused: job.reused } }]),
   ];
 }

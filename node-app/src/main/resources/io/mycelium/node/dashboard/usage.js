@@ -6,6 +6,8 @@ import { el, facts, none, section, table, tone } from './ui.js';
 const time = (ms) => (ms >= 60_000 && ms < 3_600_000 ? `${duration(ms)} ${Math.floor(ms / 1000) % 60} s` : duration(ms));
 const FIGURES = [['duration-ms', 'Duration', time], ['processor-ms', 'Processor time', time], ['peak-memory-bytes', 'Peak memory', bytes]];
 const SAMPLED = 'A sampled figure may be too low.';
+/** A step with more lanes names only its longest item and the failed ones. */
+const MAX_NAMED = 10;
 
 const note = (text) => text && el('p.note', text);
 const missing = (why) => note(why && `Missing figures: ${why}.`);
@@ -29,8 +31,9 @@ export function summaries(title, all) {
   const rows = all.filter(({ facts: usage }) => usage.items > 0);
   const unread = rows.reduce((total, row) => total + row.facts.unread, 0);
   return rows.length > 0 && section('Usage', el('.used',
-    table(rows, (row) => row.name, [[title, (row) => row.name, 'item'], ['Ended items', (row) => count(row.facts.items)],
+    table(rows, (row) => row.name, [[title, (row) => row.name, 'item'], ['Ended items', (row) => [count(row.facts.items), row.facts.reused > 0 && el('.muted', `${count(row.facts.reused)} reused`)]],
       ...FIGURES.map(([key, label, text]) => [label, (row) => spread(row.facts, key, text)])]),
+    rows.some((row) => row.facts.reused > 0) && note('Reused items count with the figures of the earlier work.'),
     unread > 0 && note(`These figures do not cover ${plural(unread, 'ended item')} yet.`),
     rows.some((row) => FIGURES.some(([key]) => row.facts[key]?.sampled > 0)) && note(SAMPLED),
     missing([...new Set(rows.flatMap((row) => row.facts.missing?.split('; ') ?? []))].join('; '))));
@@ -45,19 +48,23 @@ export function timeLine(usages, steps) {
   const from = Math.min(...spans.map(startOf));
   const length = Math.max(1, Math.max(...spans.map(endOf)) - from);
 
-  function lane(step, span) {
+  const lengthOf = (span) => endOf(span) - startOf(span);
+
+  function lane(step, span, isNamed) {
     const state = span.state === 'running' && span.ended ? 'was running' : span.state;
-    const label = `${span.item || step.name}: ${state}, ${duration(endOf(span) - startOf(span))}`;
-    return el('a.lane', { key: `${span.item} ${span.task}`, href: path`#/tasks/${span.task}`, title: label, 'aria-label': label },
-      el('span', { class: tone(state), style: { left: `${100 * (startOf(span) - from) / length}%`, width: `${100 * (endOf(span) - startOf(span)) / length}%` } }));
+    const label = `${span.item || step.name}: ${state}, ${duration(lengthOf(span))}`;
+    return el('a.span', { key: `${span.item} ${span.task}`, class: !isNamed && 'dense', href: path`#/tasks/${span.task}`, title: label, 'aria-label': label },
+      el('span.name', isNamed && (span.item || el('strong', step.name))),
+      el('.lane', el('span', { class: tone(state), style: { left: `${100 * (startOf(span) - from) / length}%`, width: `${100 * lengthOf(span) / length}%` } })));
   }
 
   function row(step) {
     const { ran = 0, failed = 0, running = 0 } = steps.find((each) => each.step === step.name) ?? {};
     const [shown, started] = [step.facts.spans.length, ran + failed + running];
+    const longest = step.facts.spans.reduce((most, span) => (lengthOf(span) > lengthOf(most) ? span : most));
     return el('.spans', { key: step.name },
-      el('', el('strong', step.name), shown < started && el('.muted', `${shown} of ${plural(started, 'item')}`)),
-      el('', { class: shown > 10 ? 'dense' : '' }, step.facts.spans.map((span) => lane(step, span))));
+      step.facts.spans.some((span) => span.item) && el('', el('strong', step.name), shown < started && el('span.muted', ` ${shown} of ${plural(started, 'item')}`)),
+      step.facts.spans.map((span) => lane(step, span, shown <= MAX_NAMED || span === longest || span.state === 'failed')));
   }
 
   return spans.length > 0 && section('Time line', el('.card.time-line', drawn.map(row),

@@ -48,6 +48,7 @@ final class StepUsage {
             .filter(StepUsage::isOpen)
             .flatMap(item -> read(item).map(run -> span(item, run)).stream());
     return tally.facts(
+        (int) items.stream().filter(StepUsage::isReused).count(),
         Stream.of(spans.values().stream(), Stream.ofNullable(longest), open)
             .flatMap(Function.identity())
             .distinct()
@@ -59,13 +60,17 @@ final class StepUsage {
     return item.state().equals("running");
   }
 
+  private static boolean isReused(Item item) {
+    return item.state().equals("reused");
+  }
+
   private Optional<TaskAttempts.Run> read(Item item) {
     return item.task().isEmpty() ? Optional.empty() : tasks.apply(item.task());
   }
 
   private Optional<TaskAttempts.Run> ended(int position, Item item) {
     Optional<TaskAttempts.Run> run = read(item);
-    if (run.isPresent() && run.get().ended() != null && !item.state().equals("reused")) {
+    if (run.isPresent() && run.get().ended() != null && !isReused(item)) {
       ItemSpan span = span(item, run.get());
       if (position % stride == 0) {
         spans.put(position, span);

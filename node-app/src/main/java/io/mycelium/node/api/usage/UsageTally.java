@@ -56,11 +56,12 @@ final class UsageTally {
     }
   }
 
-  /** The figures so far, with the spans of a step. */
-  synchronized UsageSummaryFacts facts(@Nullable List<ItemSpan> spans) {
+  /** The figures so far, with the reused items and the spans of a step. */
+  synchronized UsageSummaryFacts facts(@Nullable Integer reused, @Nullable List<ItemSpan> spans) {
     return new UsageSummaryFacts(
         read.cardinality(),
         unread,
+        reused,
         duration.spread(),
         processor.spread(),
         memory.spread(),

@@ -63,7 +63,7 @@ public final class Usages {
         IntStream.range(0, job.plan().items()).filter(item -> hasEnded(job.statusOf(item))),
         item -> job.plan().batch() > 1 ? Optional.empty() : read(tasks.apply(item)),
         Deadline.after(MAX_READING)::isOver);
-    return Resource.of(name.value(), tally.facts(null));
+    return Resource.of(name.value(), tally.facts(null, null));
   }
 
   private static boolean hasEnded(JobState.Status item) {

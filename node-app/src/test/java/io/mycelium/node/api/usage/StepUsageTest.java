@@ -49,6 +49,7 @@ final class StepUsageTest {
             () -> false);
 
     assertThat(facts.items()).isEqualTo(4);
+    assertThat(facts.reused()).isEqualTo(1);
     assertThat(facts.durationMs()).isEqualTo(new UsageSpread(201, 901, 3, 0, false));
     assertThat(facts.peakMemoryBytes()).isEqualTo(new UsageSpread(551, 901, 2, 2, false));
     assertThat(facts.processorMs()).isNull();
