@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -17,7 +18,8 @@ import java.util.regex.Pattern;
 
 /**
  * Keeps files that look like secrets from being sent with their folder. The Python client has the
- * same rules for input files in {@code _secrets.py}.
+ * same rules for input files in {@code _secrets.py}, and the dashboard gets them from {@link
+ * #signs}.
  */
 public final class LikelySecrets {
   private static final int MAX_SEARCHED_BYTES = 16 << 10;
@@ -50,12 +52,22 @@ public final class LikelySecrets {
   private static final Pattern LOGIN =
       Pattern.compile(
           "https?://[^/\\s:@]*:[^/\\s$]+@|(?m:^)[^#\\n]*?https?://[^/\\s]+/t/[\\w-]{20,}/"
-              + "|(?m:^password|_password|\\b_auth|_authToken) *= *+\"?+[^\\s$]");
+              + "|(?m:^password|_password|\\b_auth|_authToken) *= *(\"[^\\s$]|[^\\s$\"])");
 
   /** Libraries are public, and many have keys for their tests. */
   private static final Pattern LIBRARY = Pattern.compile("(^|/)(node_modules|site-packages)/");
 
   private LikelySecrets() {}
+
+  /** The patterns of {@link #isOne} by name. They must also be valid in JavaScript. */
+  public static Map<String, String> signs() {
+    return Map.of(
+        "library", LIBRARY.pattern(),
+        "name", SECRET_NAME.pattern(),
+        "key", KEY.pattern(),
+        "channels", CHANNELS.pattern(),
+        "login", LOGIN.pattern());
+  }
 
   /**
    * As {@link #refusal}, and also for the git-ignored files with a telling name. Input files are

@@ -1,5 +1,6 @@
 package io.mycelium.node.dashboard;
 
+import io.mycelium.distribution.ignore.LikelySecrets;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -53,7 +54,12 @@ final class Pages {
     if (type == null) {
       throw missing(name);
     }
-    byte[] content = name.equals("kinds.js") ? kinds() : resource(name);
+    byte[] content =
+        switch (name) {
+          case "kinds.js" -> module("KINDS", kinds());
+          case "secret-signs.js" -> module("SECRET_SIGNS", LikelySecrets.signs());
+          default -> resource(name);
+        };
     return new ApiResponse.Raw(
         (_, response, callback) -> send(response, type + "; charset=utf-8", content, callback));
   }
@@ -70,13 +76,17 @@ final class Pages {
     }
   }
 
-  /** The module that lists the kinds of resource, so that one without a view gets a table. */
-  private static byte[] kinds() {
-    List<Kind> kinds =
-        Stream.of(ResourceKind.values())
-            .map(kind -> new Kind(kind.path(), kind.columns(), kind.isWork()))
-            .toList();
-    return "export const KINDS = %s;".formatted(Json.write(kinds)).getBytes(StandardCharsets.UTF_8);
+  /** The kinds of resource, so that one without a view gets a table. */
+  private static List<Kind> kinds() {
+    return Stream.of(ResourceKind.values())
+        .map(kind -> new Kind(kind.path(), kind.columns(), kind.isWork()))
+        .toList();
+  }
+
+  private static byte[] module(String constant, Object value) {
+    return "export const %s = %s;"
+        .formatted(constant, Json.write(value))
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   /** The address is relative, because a proxy may serve the node below a prefix. */

@@ -1,19 +1,23 @@
 // The form that submits a task.
 import { mayAct, tell, whoami } from './actions.js';
 import { ApiError, path, request } from './api.js';
-import { byText, bytes, capital, named, nodeName, sum } from './format.js';
+import { byText, bytes, capital, named, nodeName, plural, sum } from './format.js';
 import { route, setQuery } from './route.js';
 import { factsOf, need, redraw, watch } from './store.js';
 import { el, empty, header, meter, notice } from './ui.js';
-import { upload } from './upload.js';
+import { chosenFiles, upload } from './upload.js';
 
 const newId = () => `task-${crypto.getRandomValues(new Uint32Array(2)).reduce((id, part) => id + part.toString(36), '')}`;
 
 /** The id stays until the task is accepted, so that submitting twice makes one task. */
 let proposedId = newId();
 
-/** The bytes `sent` and their `total`, while a submission is under way. */
+/** The chosen `files`, how many of them are `stored` and the bytes `sent`, while a submission is under way. */
 let sending;
+
+/** The names of the chosen folders. A field takes one, so the form has a field more. */
+let folders = [];
+const resetFolders = () => (folders = []);
 
 const base64 = (text) => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));
 
@@ -39,8 +43,8 @@ async function submit(form, chosen) {
   const { component, node } = form;
   const operation = form.operation.trim();
   const { input, warnings } = await inputOf(form.input, component, operation);
-  const files = await upload(chosen, (sent) => {
-    sending.sent = sent;
+  const files = await upload(chosen, (sent, stored) => {
+    Object.assign(sending, { sent, stored });
     redraw();
   });
   const existed = await exists(id);
@@ -53,8 +57,8 @@ async function submit(form, chosen) {
 
 async function onSubmit(event) {
   event.preventDefault();
-  const files = [...event.target.elements.files.files];
-  sending = { sent: 0, total: sum(files, (file) => file.size) };
+  const files = chosenFiles(event.target);
+  sending = { files, stored: 0, sent: 0 };
   redraw();
   try {
     await submit(Object.fromEntries(new FormData(event.target)), files);
@@ -69,6 +73,23 @@ const field = (label, control, hint) => el('label', label, control, hint && el('
 
 const choice = (name, value, names, onChange) => el('select', { name, value, required: true, onChange: ({ target }) => onChange(target.value) },
   el('option', { value: '' }, 'Choose…'), names.map((each) => el('option', { key: each, value: each }, each)));
+
+const folderField = (index) => el('input', {
+  name: 'folder', type: 'file', webkitdirectory: true, 'aria-label': `Folder ${index + 1}`,
+  onChange: ({ target }) => {
+    folders[index] = target.files[0]?.webkitRelativePath.split('/')[0];
+    redraw();
+  },
+});
+
+/** The page can't see the links that the browser has left out. */
+const folderHint = (names) => names.length > 0 && `Chosen: ${names.join(', ')}. The browser may leave out symbolic links; 'mycelium run --file' follows them.`;
+
+function progress({ files, stored, sent }) {
+  const total = sum(files, (file) => file.size);
+  return el('', { role: 'status' }, meter(sent / total, 'busy'),
+    el('p.note', `Uploaded ${stored} of ${plural(files.length, 'file')}, ${bytes(sent)} of ${bytes(total)}`));
+}
 
 /** A component that lists no operations takes any. */
 function operationControl(names, chosen) {
@@ -94,17 +115,17 @@ export function submitView() {
   return [
     header('Submit a task', 'The fleet chooses a node, and loads the component there'),
     !name && route.query.component && notice('warn', `There is no component '${route.query.component}'; choose one.`),
-    el('form.card', { onSubmit },
+    el('form.card', { onSubmit, ref: resetFolders },
       field('Component', choice('component', name, names, (component) => setQuery({ component, operation: '' }))),
       field('Operation', operationControl([...operations.keys()], chosen), operation?.description),
       field('Input', el('textarea', { name: 'input', rows: 5, placeholder: 'name=Ada', spellcheck: false }),
         `One argument on each line, or JSON.${operation?.inputs ? ` The operation takes ${operation.inputs}.` : ''}`),
       field('Files', el('input', { name: 'files', type: 'file', multiple: true })),
+      field('Folders', [...folders, ''].map((_, index) => folderField(index)), folderHint(folders.filter(Boolean))),
       field('Node', el('select', { name: 'node' }, el('option', { value: '' }, 'Any node'),
         nodes.toSorted(byText((is) => nodeName(is.node))).map((is) => el('option', { key: is.node, value: is.node }, nodeName(is.node))))),
       field('Task id', el('input', { name: 'task', placeholder: proposedId, autocomplete: 'off' })),
-      sending?.total > 0 && el('.usage.wide', { role: 'status' }, el('span.muted', 'Uploading'), meter(sending.sent / sending.total, 'busy'),
-        el('span', `${bytes(sending.sent)} of ${bytes(sending.total)}`)),
+      sending?.files.length > 0 && progress(sending),
       el('.actions', el('button.primary', { disabled: Boolean(sending) }, 'Submit'))),
   ];
 }
