@@ -61,6 +61,8 @@ function fleetThen(past, at) {
   const tasks = (...states) => count(sum(states, (state) => past['task-counts'][state] ?? 0));
   const inState = (state) => nodes.filter((node) => node.state === state).length;
   const releases = factsOf(watch('/v1/releases?order=newest', { every: 15_000 }).data);
+  // The counts are those of the whole fleet.
+  const isFiltered = ['search', 'component', 'node', 'since'].some((name) => route.query[name]);
   const by = (fact) => releases.filter((release) => Date.parse(release[fact]) <= Date.parse(at)).length;
   return [
     el('.tiles',
@@ -69,7 +71,7 @@ function fleetThen(past, at) {
       tile('Instances loaded', count(loaded.length), plural(sum(loaded, (is) => is.leases), 'lease')),
       tile('Releases', count(by('time')), `${by('withdrawn-time')} withdrawn`)),
     nodes.length ? zones(nodes, instances, { at }) : empty('No node had joined yet'),
-    section('Tasks', taskFilters(past['task-counts']), taskPage(past.tasks, at)),
+    section('Tasks', taskFilters(isFiltered ? undefined : past['task-counts']), taskPage(past.tasks, at)),
     notes(past.notes),
   ];
 }

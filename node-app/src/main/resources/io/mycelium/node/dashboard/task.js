@@ -1,5 +1,5 @@
 // One task: why it waits, its attempts, its logs, its files and its result.
-import { action, isLimited } from './actions.js';
+import { action, isLimited, mayAct } from './actions.js';
 import { path, request } from './api.js';
 import { downloadButton, fileTable } from './files.js';
 import { byText, capital, duration, localTime, named, nodeName, now, plural, sum } from './format.js';
@@ -18,16 +18,22 @@ const ownerLinks = (owners) => commas(owners.map(({ kind, owner }) => [`${kind.s
 const proofButton = ({ task }) => downloadButton(`${task}.proof.json`,
   async () => [JSON.stringify((await request(path`/v1/audit/attestations/tasks/${task}`, { limitMs: 3_600_000 })).proof)], `proof of ${task}`, 'Download proof');
 
-function taskActions({ task, state, content }, owners) {
+function taskActions({ task, state, content, archived }, owners) {
   if (!hasEnded({ state })) {
     return action({
       label: 'Cancel task', danger: true, path: path`/v1/tasks/${task}/cancel`, done: `Task ${task} is told to stop.`,
       question: `Cancel task ${task}?`, effect: 'Its attempt is stopped, and no other one follows.',
     });
   }
+  const { kind, owner } = owners?.[0] ?? {};
   // The task of a service or a resident runs again only through its owner.
-  const isOwned = ['services', 'residents'].includes(owners?.[0]?.kind);
-  return state !== 'succeeded' && content !== 'erased' && owners && !isOwned && action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
+  if (state === 'succeeded' || content === 'erased' || archived || !owners || ['services', 'residents'].includes(kind)) {
+    return undefined;
+  }
+  if (kind === 'jobs' && ['cancelling', 'cancelled'].includes(watch(path`/v1/jobs/${owner}`, { every: 5000 }).data?.facts.state)) {
+    return mayAct() && link(path`#/jobs/${owner}`, 'Retry in its job');
+  }
+  return action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
 }
 
 function timeline(attempts) {
@@ -47,7 +53,7 @@ function timeline(attempts) {
     return el('.attempt', { key: attempt.attempt },
       el('', el('strong', `Attempt ${attempt.attempt}`), ' on ', nodeLink(attempt.node)),
       el('.lane', { 'aria-hidden': true }, bar('plain', 'waited', waiting, placed), bar('warn', 'prepared', placed, running),
-        attempt.running && bar(tone(attempt.outcome ?? 'running'), 'ran', running, end), pauses.map((pause) => bar('warn', 'paused', ...pause))),
+        attempt.running && bar(tone(attempt.outcome && attempt.outcome !== 'cancelled' ? attempt.outcome : 'running'), 'ran', running, end), pauses.map((pause) => bar('warn', 'paused', ...pause))),
       el('.right', duration(end - placed), ' ', badge(state)),
       ['lost', 'failed'].includes(attempt.outcome) && el('p.note', `Reason: ${named(attempt.reason.split('\n')[0])}`),
       pauses.length > 0 && el('p.note', `Paused for ${duration(sum(pauses, ([start, stop]) => stop - start))}`),
