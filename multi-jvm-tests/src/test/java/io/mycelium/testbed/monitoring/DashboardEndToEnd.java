@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.distribution.SparePorts;
 import io.mycelium.testbed.Browser;
+import io.mycelium.testbed.EventLog;
 import io.mycelium.testbed.Fleet;
 import io.mycelium.testbed.FleetExtension;
 import io.mycelium.testbed.FleetNode;
@@ -222,6 +223,20 @@ final class DashboardEndToEnd {
     browser.await(".attempt:has(.badge.bad)", "on node-1", "lost");
     show("fleet", "[data-node=node-1]", "lost");
     browser.await("[data-node=node-2]", "greeter");
+
+    browser.click("//a[.='node-1']");
+    browser.await("section:last-child tbody", "web", "node-2", "earlier on node-1");
+    Screenshots.take(browser, "lost-node");
+    confirm("Drain");
+    click("Resume");
+    browser.await(".toast", "takes tasks when it returns");
+    browser.click("//h2//a[.='All']");
+    browser.await("h1", "Tasks");
+    browser.await("tbody", "web", "earlier on node-1");
+    browser.await(".tabs", "Running\n0\n");
+    browser.await("main", "1 task has left node-1");
+    Screenshots.take(browser, "tasks-of-lost-node", ".tabs");
+    assertThat(verbs.done("get", "tasks", "--on", "node-1", "--node", "node-2")).contains("web");
   }
 
   @Test
@@ -379,6 +394,10 @@ final class DashboardEndToEnd {
     show("why/schedules/yearly", "main", "triggered run");
     look("services", "web", "1 of 1");
     look("services/web", "service.web.1");
+    browser.click("//a[.='All, also ended ones']");
+    browser.await("h1", "Tasks");
+    browser.click("//a[.='service.web.1']");
+    browser.await("main", "Part of", "service web");
     show("why/services/web", "main", "added service web");
     verbs.done("service", "remove", "web");
   }
@@ -393,10 +412,7 @@ final class DashboardEndToEnd {
         "resident add keeper --component greeter --versions ^1.0.0 --operation serve --on node=node-2"
             .split(" "));
     browser.open("http://127.0.0.1:%d/fleet/#/residents".formatted(port));
-    browser.click("//button[starts-with(., 'Log in with')]");
-    browser.type("//input[@name='claims']", LoginProvider.claims("ada@example.org", "ops"));
-    browser.type("//input[@name='username']", "ada\n");
-    browser.await("aside", "ada@example.org");
+    LoginProvider.logInAsAda(browser);
 
     assertThat(
             browser.script("return location.pathname + location.search + location.hash").asText())
@@ -428,6 +444,31 @@ final class DashboardEndToEnd {
     browser.await("main", "Connection lost", "Zone north");
     node.release().awaitReady();
     browser.await(".login", "has restarted", "mycelium dashboard");
+  }
+
+  @Test
+  @Order(11)
+  void pause_watchedFromAnotherMember_isShownWhileItLasts_andAfterwards() throws IOException {
+    logIn("node-2");
+    verbs.done(
+        "task submit --component sleeper --operation serve --id long --on node-4 --lost-after 10min"
+            .split(" "));
+    try (EventLog log = fleet.openLog()) {
+      log.await("task.adoptable", event -> event.entity().equals("Task|long"));
+    }
+    show("tasks/long", LAST_ATTEMPT, "on node-4", "running");
+
+    FleetNode node = fleet.node("node-4").hold().kill();
+    browser.await("h1", "paused");
+    browser.await(LAST_ATTEMPT, "paused", "Paused for");
+    Screenshots.take(browser, "paused");
+    show("tasks?search=long", "tbody .badge", "paused");
+    node.release().awaitReady();
+
+    show("tasks/long", "main", "Adoptions");
+    browser.await(LAST_ATTEMPT, "Attempt 1 on node-4", "running", "Paused for");
+    Screenshots.take(browser, "adopted");
+    verbs.done("task", "cancel", "long");
   }
 
   private void setOffline(boolean offline) {

@@ -2,6 +2,7 @@ package io.mycelium.testbed.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.testbed.Browser;
 import io.mycelium.testbed.Fleet;
 import io.mycelium.testbed.FleetExtension;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,14 @@ final class DashboardWorkEndToEnd {
       operations:
         greet: {command: [sh, -c, 'echo Hello $MYCELIUM_INPUT_NAME']}
         hash: {command: [sh, -c, 'cd $MYCELIUM_INPUTS; sha256sum * >$MYCELIUM_OUTPUTS/sums; cat $MYCELIUM_OUTPUTS/sums']}
+        tree: {command: [bash, -c, 'cd $MYCELIUM_INPUTS; find . -type f | LC_ALL=C sort; cat data/deep/*']}
+        large: {command: [seq, '20000']}
+        wait: {command: [sleep, 1d]}
+        check:
+          command:
+            - sh
+            - -c
+            - test $MYCELIUM_INPUT_LINE = a || test $MYCELIUM_ATTEMPT -gt 1 || { echo bad line >&2; exit 3; }
         binary: {command: [printf, '\\377\\376']}
         fail: {command: [sh, -c, 'exit 3']}
         talk: {command: [sh, -c, 'seq 300 >&2; for i in $(seq 301 9999); do echo $i >&2; sleep 0.1; done']}
@@ -119,6 +130,58 @@ final class DashboardWorkEndToEnd {
   }
 
   @Test
+  @Order(1)
+  void submit_takesFolders_withProgress() throws IOException {
+    write("data/a.txt", "x".repeat(1_500_000));
+    write("data/deep/<b> ü.txt", "deep content");
+    write("data/.mycelium-fetched", "");
+    write("data/node_modules/test.env", "public");
+    Path linked = write("more/a.txt", "more");
+    Files.createSymbolicLink(fleet.work().resolve("data/link"), linked);
+    chooseFolders("data", "more");
+    browser.await("form", "Chosen: data, more", "may leave out symbolic links");
+    browser.type("//input[@name='files']", write(".env", "chosen by name").toString());
+    limitUpload(100_000);
+    browser.type("//input[@name='task']", "tree\n");
+
+    browser.await("form [role=status]", " of 5 files", " of 1.4 MiB");
+    Screenshots.take(browser, "work-upload", "form");
+    limitUpload(-1);
+    browser.await(".result", "deep content");
+    assertThat(browser.text("pre.result").lines())
+        .containsExactly(
+            "./.env",
+            "./data/a.txt",
+            "./data/deep/<b> ü.txt",
+            "./data/node_modules/test.env",
+            "./more/a.txt",
+            "deep content");
+  }
+
+  @Test
+  @Order(1)
+  void submit_ofAFolderWithSecretsOrIgnoreRules_sendsNothing() throws IOException {
+    write("project/a.txt", "harmless");
+    write("project/.env", "KEY=1");
+    write("project/sub/id", "-----BEGIN " + "PRIVATE KEY-----\n" + "A".repeat(64));
+    write("project/.npmrc", "_authToken=abc");
+    write("ruled/sub/.myceliumignore", "/private.txt");
+    write("ruled/sub/private.txt", "private");
+    browser.script("performance.clearResourceTimings()");
+
+    chooseFolders("project");
+    browser.click("//button[.='Submit']");
+    browser.await(".toast", "look like secrets", "project/.env", "project/sub/id", ".npmrc");
+    assertThat(browser.text(".toast")).doesNotContain("a.txt");
+    chooseFolders("ruled");
+    browser.click("//button[.='Submit']");
+    browser.await(".toast", "ruled/sub/.myceliumignore", "mycelium run --file");
+
+    String requests = "return performance.getEntriesByType('resource').map(is => is.name).join()";
+    assertThat(browser.script(requests).asText()).contains("/input").doesNotContain("/v1/files");
+  }
+
+  @Test
   @Order(2)
   void resultAndProof_areDownloaded() throws IOException {
     show("tasks/sums", "h1", "succeeded");
@@ -129,25 +192,33 @@ final class DashboardWorkEndToEnd {
     submit("binary", "", "bytes");
     browser.await("main", "2 bytes that are not text");
     assertThat(download("Download", "bytes.result")).hasBinaryContent(new byte[] {-1, -2});
+    submit("large", "", "long");
+    browser.await("main", "The result is the output file stdout");
   }
 
   @Test
   @Order(3)
-  void item_linksToItsJob_andIsRetriedOnlyThere() throws IOException {
-    Path lines = Files.writeString(fleet.work().resolve("lines"), "a\nb\n");
-    fleet.verbs().refused("run", "other", "fail", "--each-line", lines.toString(), "--job", "both");
+  void item_ofAGroup_hasItsLog_andItsRetryCountsForItsJob() throws IOException {
+    String lines = write("lines", "a\nb\nc\n").toString();
+    fleet
+        .verbs()
+        .refused("run", "other", "check", "--each-line", lines, "--job", "both", "--batch", "50");
 
-    show("tasks/job.both.1", "main", "Part of", "job both");
-    assertThat(browser.text("header.page")).doesNotContain("Retry");
-    browser.click("//dd/a[.='both']");
-    browser.await("header.page", "Retry job");
-
-    show("tasks?component=other", "tbody", "job.both.2");
-    Waiting.awaitTrue(
-        "the counts of the filter",
-        Waiting.LIMIT,
-        () -> browser.text(".tabs button:first-child .count").equals("2"));
+    show("tasks?component=other&state=failed", "tbody", "job.both.2", "job.both.3");
+    browser.await(".tabs", "All\n3\n", "Failed\n2\n");
     show("jobs?state=cancelled", "main", "No job matches");
+    show("jobs/both", "main", "1 of 3 succeeded, 2 failed", "Retry job");
+    browser.click("//a[.='job.both.2']");
+    browser.await(".log", "bad line");
+    browser.await("main", "Part of", "job both");
+
+    browser.click("//button[.='Retry']");
+    browser.await(".toast", "runs again");
+    browser.await("h1", "succeeded");
+    browser.click("//dd/a[.='both']");
+    browser.await("main", "2 of 3 succeeded, 1 failed");
+    assertThat(fleet.verbs().refused("job", "status", "both", "--wait"))
+        .contains("2 of 3 succeeded");
   }
 
   @Test
@@ -202,6 +273,8 @@ final class DashboardWorkEndToEnd {
           """;
       assertThat(browser.script(refusal, time).asText()).contains("The log runs from");
     }
+    show("audit?component=other", "tbody", "job.both.1");
+    assertThat(browser.text(".tabs .count")).isEmpty();
     browser.click("//button[.='Verify now']");
     browser.await(".verification", "intact", "verified");
     assertThat(browser.text(".verification")).containsPattern("Root: [0-9a-f]{64}");
@@ -261,6 +334,43 @@ final class DashboardWorkEndToEnd {
 
   @Test
   @Order(10)
+  void job_inGroups_countsItemsAgainstItsLimit_andOnceCancelledIsRetriedAsAWhole()
+      throws IOException {
+    Path lines = write("waits", "1\n2\n3\n4\n5\n");
+    run("run tool wait --job waits --batch 50 --parallel 2 --detach --each-line " + lines);
+    show("jobs/waits", ".facts", "2 of at most 2");
+    run("job cancel waits");
+    browser.await("header.page", "cancelled");
+
+    show("tasks/job.waits.1", "header.page", "cancelled", "Retry in its job");
+    assertThat(browser.text("header.page button")).doesNotContain("Retry");
+    look("cancelled-item");
+    browser.click("//a[.='Retry in its job']");
+    browser.await("header.page", "Retry job");
+  }
+
+  @Test
+  @Order(10)
+  void retriedTask_lastsFromItsRetry() throws IOException {
+    show("tasks/job.both.3", "h1", "failed");
+    browser.click("//button[.='Retry']");
+    browser.await("h1", "succeeded");
+
+    show("tasks?search=job.both.3", "tbody", "succeeded", "since its retry");
+    JsonNode task = fleet.anyReady().api().get("/v1/tasks?search=job.both.3").body();
+    Duration took =
+        Duration.between(
+            Instant.parse(task.at("/items/0/facts/retried").asText()),
+            Instant.parse(task.at("/items/0/facts/ended").asText()));
+    String format = "return import('./format.js').then(is => is.duration(arguments[0]))";
+    assertThat(browser.text("td[data-title=Duration]"))
+        .startsWith(browser.script(format, took.toMillis()).asText());
+    show("tasks?component=other", "tbody", "job.both.1");
+    Screenshots.take(browser, "work-retried", ".tabs");
+  }
+
+  @Test
+  @Order(11)
   void limitedLogin_isToldSo_andALaterLoginReturnsToItsView() throws IOException {
     String token = run("token create lena --role operator --components tool").strip();
     browser.open(link(run("dashboard --no-open")).orElseThrow());
@@ -288,6 +398,38 @@ final class DashboardWorkEndToEnd {
     show("submit?component=tool&operation=" + operation, "form", "Operation");
     browser.type("//textarea", input);
     browser.type("//input[@name='task']", id + "\n");
+  }
+
+  private Path write(String name, String content) throws IOException {
+    Path file = fleet.work().resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    return Files.writeString(file, content);
+  }
+
+  private void chooseFolders(String... names) {
+    show("fleet", "h1", "Fleet");
+    show("submit?component=tool&operation=tree", "form", "Folders");
+    for (int index = 0; index < names.length; index++) {
+      browser.type(
+          "(//input[@name='folder'])[%d]".formatted(index + 1),
+          fleet.work().resolve(names[index]).toString());
+      browser.await("label:has([name=folder]) .note", names[index]);
+    }
+  }
+
+  private void limitUpload(int bytesPerSecond) {
+    browser.devTools("Network.enable", Map.of());
+    browser.devTools(
+        "Network.emulateNetworkConditions",
+        Map.of(
+            "offline",
+            false,
+            "latency",
+            0,
+            "downloadThroughput",
+            -1,
+            "uploadThroughput",
+            bytesPerSecond));
   }
 
   private String value(String field) {

@@ -3,6 +3,7 @@ package io.mycelium.testbed.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.SparePorts;
+import io.mycelium.testbed.Browser;
 import io.mycelium.testbed.FleetPlan;
 import io.mycelium.testbed.TestJson;
 import io.mycelium.testbed.TestPrograms;
@@ -104,6 +105,14 @@ public final class LoginProvider implements AutoCloseable {
         .withSetting("mycelium.oidc.client-id", "mycelium")
         .withSetting("mycelium.oidc.roles.viewer", "[staff]")
         .withSetting("mycelium.oidc.roles.operator", "[ops]");
+  }
+
+  /** Logs an operator in, from the dashboard's login page. */
+  public static void logInAsAda(Browser browser) {
+    browser.click("//button[starts-with(., 'Log in with')]");
+    browser.type("//input[@name='claims']", claims("ada@example.org", "ops"));
+    browser.type("//input[@name='username']", "ada\n");
+    browser.await("aside", "ada@example.org");
   }
 
   public static String claims(String email, String group) {
