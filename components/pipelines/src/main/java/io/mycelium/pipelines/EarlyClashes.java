@@ -1,6 +1,7 @@
 package io.mycelium.pipelines;
 
 import io.mycelium.api.TaskFailedException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,54 +20,91 @@ final class EarlyClashes {
   private record Gift(String folder, List<String> items, String what) {}
 
   /**
-   * Refuses a name that the sources of two steps name or declare.
+   * Refuses a name for which the run is certain to fail.
    *
-   * @return a warning for each source that runs the same operation as an earlier one, since only
-   *     their run can show whether the names that it does not declare differ
+   * @param isGathered whether the run reads the list even if a step has no items
+   * @return a warning for each other source that names or declares the same as an earlier one, or
+   *     runs the same operation
    * @throws TaskFailedException as the run would
    */
-  static Set<String> check(List<Source> sources, Upstream upstream) {
-    Map<Gift, String> givers = new HashMap<>();
+  static Set<String> check(List<Source> sources, boolean isGathered, Upstream upstream) {
+    Map<Gift, Source> givers = new HashMap<>();
     Set<String> warnings = new LinkedHashSet<>();
-    for (Source source : sources) {
-      if (source.partial() || source.optional()) {
-        continue;
-      }
+    for (Source source : sources.stream().filter(EarlyClashes::isRequired).toList()) {
+      List<String> likely = new ArrayList<>();
       for (Gift name : namesOf(source, upstream)) {
-        if (clashes(givers.computeIfAbsent(name, _ -> source.step()), source, upstream)) {
-          throw source.clash(name.folder() + (name.items().isEmpty() ? "" : "ITEM/") + name.what());
-        }
-      }
-      if (!source.step().equals(Source.INPUT) && !isName(source.glob().text())) {
-        Gift work = workOf(source, upstream.step(source.step()));
-        String other = givers.computeIfAbsent(work, _ -> source.step());
+        Source other = givers.computeIfAbsent(name, _ -> source);
         if (clashes(other, source, upstream)) {
-          warnings.add(
-              source
-                  .at()
-                  .located(
-                      "%s and %s both give %s, and two files of one name fail the run; %s"
-                          .formatted(
-                              other,
-                              source.step(),
-                              work.what(),
-                              source.folderAdvice(source.written()))));
+          if (isGathered && isCertain(List.of(other, source), upstream)) {
+            throw source.clash(name.folder() + name.what());
+          }
+          likely.add(warning(other, source, "'%s'".formatted(name.what())));
         }
       }
+      if (!source.step().equals(Source.INPUT) && !namesFile(source)) {
+        Gift work = workOf(source, upstream.step(source.step()));
+        Source other = givers.computeIfAbsent(work, _ -> source);
+        if (clashes(other, source, upstream)) {
+          likely.add(warning(other, source, work.what()));
+        }
+      }
+      likely.stream().limit(1).forEach(warnings::add);
     }
     return warnings;
   }
 
+  private static String warning(Source other, Source source, String what) {
+    return source
+        .at()
+        .located(
+            "%s and %s both give %s, and two files of one name fail the run; %s"
+                .formatted(
+                    other.step(), source.step(), what, source.folderAdvice(source.written())));
+  }
+
   /** The files of two steps that have both run are compared themselves. */
-  private static boolean clashes(String other, Source source, Upstream upstream) {
-    return !other.equals(source.step())
-        && !(upstream.isWhole(other) && upstream.isWhole(source.step()));
+  private static boolean clashes(Source other, Source source, Upstream upstream) {
+    return !other.step().equals(source.step())
+        && !(upstream.isWhole(other.step()) && upstream.isWhole(source.step()));
+  }
+
+  /**
+   * A declared name may be a folder's. Two folders of one name are merged, and a glob may leave one
+   * out, but a file can share its name with neither a file nor a folder.
+   */
+  private static boolean isCertain(List<Source> both, Upstream upstream) {
+    return both.stream().anyMatch(EarlyClashes::namesFile)
+        && both.stream().allMatch(source -> namesFile(source) || source.glob().text().isEmpty())
+        && both.stream().allMatch(source -> mustMatch(source, upstream));
+  }
+
+  /** Whether a required source gives a file or fails the run, since its step has to write one. */
+  private static boolean mustMatch(Source source, Upstream upstream) {
+    if (source.step().equals(Source.INPUT)) {
+      return true;
+    }
+    StepRun run = upstream.step(source.step());
+    List<Source> files = run.step.files();
+    return run.step.each().isEmpty()
+        && !run.resolved.outputs().isEmpty()
+        && files.stream()
+            .filter(EarlyClashes::isRequired)
+            .findFirst()
+            .map(first -> mustMatch(first, upstream))
+            .orElseGet(() -> files.stream().allMatch(Source::optional));
+  }
+
+  private static boolean isRequired(Source source) {
+    return !source.partial() && !source.optional();
+  }
+
+  private static boolean namesFile(Source source) {
+    return isName(source.glob().text());
   }
 
   private static List<Gift> namesOf(Source source, Upstream upstream) {
-    String glob = source.glob().text();
-    if (isName(glob)) {
-      return List.of(new Gift(source.folder(), List.of(), glob));
+    if (namesFile(source)) {
+      return List.of(new Gift(source.folder(), List.of(), source.glob().text()));
     }
     if (source.step().equals(Source.INPUT)) {
       return List.of();

@@ -144,12 +144,13 @@ final class Runner {
     }
   }
 
-  /** Refuses clashes among the outputs of steps that have not run, and warns of possible ones. */
+  /** Refuses certain clashes among the outputs of steps that have not run, and warns of others. */
   void checkClashes() {
-    Stream.concat(
-            steps.values().stream().map(run -> run.step.files()), Stream.of(request.outputs()))
-        .flatMap(sources -> EarlyClashes.check(sources, upstream).stream())
-        .forEach(warnings::addGuess);
+    for (StepRun run : steps.values()) {
+      EarlyClashes.check(run.step.files(), run.step.each().isEmpty(), upstream)
+          .forEach(warnings::addGuess);
+    }
+    EarlyClashes.check(request.outputs(), true, upstream).forEach(warnings::addGuess);
   }
 
   /** The outputs of a run that has succeeded, or lists of them. */

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -201,11 +203,9 @@ final class RemediesTest {
       quoteCharacter = '`',
       textBlock =
           """
-          c/a | [a, b]       | x
-          c/b | [a, b]       | x
-          c/b | [a/*, b]     | x
-          c/b | [a/x, b/x]   | *.txt
-          c/b | [a/x, b]     | x
+          c/b            | [a/x, b/x] | *.txt
+          c/b            | [a/x, b]   | x
+          c/b, files: a  | [a, b/x]   | x
           """)
   void dryRun_failsForAClashAsTheRunDoes_untilItsAdviceIsFollowed(
       String second, String outputs, String declared) {
@@ -218,6 +218,29 @@ final class RemediesTest {
         .hasMessageContaining("two files would be named 'x'")
         .hasMessage(ofRun);
     assertThat(Runs.run(steps + outputs.replace(", ", ", b: "), DRY, fleet).warnings()).isEmpty();
+  }
+
+  /** A declared name may be a folder's, and a step may write nothing or have nothing to do. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          c/a                  | [a, b]     | x
+          c/b                  | [a, b]     | x
+          c/b                  | [a/*, b/x] | x
+          c/b                  | [a/x, b/x] |
+          c/b, files: some a/y | [a/x, b/x] | x
+          """)
+  void dryRun_onlyWarnsOfAClashThatIsNotCertain(
+      String second, String outputs, @Nullable String declared) {
+    FakeSteps fleet = Runs.fleet(1);
+    fleet.declaredOutputs = Stream.ofNullable(declared).toList();
+
+    assertThat(Runs.run(twoSteps(second) + outputs, DRY, fleet).warnings())
+        .singleElement()
+        .asString()
+        .contains("a and b both give 'x'");
   }
 
   private static String twoSteps(String second) {
