@@ -14,9 +14,6 @@ import java.util.stream.Collectors;
 
 /** The columns of a sheet, which make a row of a line. */
 final class Header {
-  /** As many as become variables of a program. */
-  private static final int MAX_COLUMNS = 256;
-
   private static final Pattern UNSAFE_COLUMN = Pattern.compile("[=:\\p{Cc}\\p{Cf}]");
 
   private final Line header;
@@ -27,11 +24,7 @@ final class Header {
   Header(Line header, Layout layout) {
     this.header = header;
     this.layout = layout;
-    if (header.filled().size() > MAX_COLUMNS) {
-      throw header.refusal(
-          "the header has %d columns, the limit is %d; remove some"
-              .formatted(header.filled().size(), MAX_COLUMNS));
-    }
+    header.requireFewColumns();
     Map<String, String> cellsByVariable = new HashMap<>();
     List<String> columns = header.columns(layout.columns());
     for (int i = 0; i < columns.size(); i++) {

@@ -61,6 +61,9 @@ final class HeaderSearch {
       String section = line.section();
       if (section == null && part.lines().size() <= MAX_TITLE_LINES) {
         part.lines().add(line);
+        if (!line.beginsWithHash()) {
+          line.requireFewColumns();
+        }
       } else if (sections == 0 && (section == null || part.header(layout.columns()).isPresent())) {
         return;
       } else if (section != null) {
@@ -180,6 +183,7 @@ final class HeaderSearch {
     if (closest == null) {
       return Line.refusal(1, "the sheet is empty; write a header, and a row for each item");
     }
+    closest.requireFewColumns();
     String column = closest.missing(layout.columns()).getFirst();
     if (closest.filled().size() == 1 && closest.first().matches("(?s).*(\\S[,;\t]|\\S  +\\S).*")) {
       return closest.refusal(

@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The cells of one CSV record, without the spaces around them, and the line where it begins. */
 record Line(int number, List<String> cells) {
+  /** As many as become variables of a program. */
+  private static final int MAX_COLUMNS = 256;
+
+  /** A wrong delimiter makes one cell of each line, and it would be slow to name all those. */
+  private static final int MAX_WANTED_CHARS = 1_024;
+
   private static final int MAX_SHOWN = 80;
   private static final int MAX_LISTED = 20;
   private static final Pattern SECTION =
@@ -22,6 +28,14 @@ record Line(int number, List<String> cells) {
 
   List<String> filled() {
     return cells.stream().filter(cell -> !cell.isEmpty()).toList();
+  }
+
+  void requireFewColumns() {
+    int columns = filled().size();
+    if (columns > MAX_COLUMNS) {
+      throw refusal(
+          "it has %d columns, the limit is %d; remove some".formatted(columns, MAX_COLUMNS));
+    }
   }
 
   /** The first cell that is not empty. */
@@ -54,7 +68,9 @@ record Line(int number, List<String> cells) {
 
   /** The wanted columns that it lacks as a header. */
   List<String> missing(List<String> wanted) {
-    List<String> columns = columns(wanted);
+    List<String> names =
+        cells.stream().map(cell -> cell.length() > MAX_WANTED_CHARS ? "" : cell).toList();
+    List<String> columns = new Line(number, names).columns(wanted);
     return wanted.stream().filter(column -> !columns.contains(column)).toList();
   }
 

@@ -247,6 +247,23 @@ class SheetTest {
         .withMessageContaining("; ");
   }
 
+  @Test
+  void read_tooManyColumns_areRefusedAtTheFirstSuchLine() {
+    String wide = "c,".repeat(2_559) + "c\n";
+    String sections = ("[Notes]\n" + wide.repeat(32)).repeat(99);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read(sections + "[Data]\nsample," + wide))
+        .withMessage("line 2: it has 2560 columns, the limit is 256; remove some");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("a title,today\nsample," + wide))
+        .withMessageStartingWith("line 2: it has 2561 columns");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("#sample," + wide))
+        .withMessageStartingWith("line 1: it has 2561 columns");
+    assertThat(read("sample;note\na;" + wide).rows()).hasSize(1);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"..", ".a", "a/b", "a\\b", "-rf", "a*", "a\033[2J"})
   void read_unsafeName_isRefusedAsText(String name) {
