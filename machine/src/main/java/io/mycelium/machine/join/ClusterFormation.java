@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +80,8 @@ public final class ClusterFormation {
       return form(read);
     }
     return Optional.of(
-            record.seeds().stream()
+            record
+                .members()
                 .map(ClusterFormation::listening)
                 .filter(address -> !address.equals(listening(self)))
                 .toList())
@@ -96,8 +98,8 @@ public final class ClusterFormation {
 
   /** The ids of the nodes that the last step has found at these addresses. */
   public List<String> nodesAt(List<MemberAddress> addresses) {
-    List<ClusterRecord.Seed> seeds = last == null ? List.of() : last.seeds();
-    return seeds.stream()
+    return Stream.ofNullable(last)
+        .flatMap(ClusterRecord::members)
         .filter(seed -> addresses.contains(listening(seed)))
         .map(ClusterRecord.Seed::node)
         .toList();
@@ -108,7 +110,7 @@ public final class ClusterFormation {
   }
 
   private Optional<List<MemberAddress>> form(Records.@Nullable Read<ClusterRecord> read) {
-    return write(read, List.of(self), 1) ? Optional.of(List.of()) : Optional.empty();
+    return write(read, List.of(self)) ? Optional.of(List.of()) : Optional.empty();
   }
 
   /**
@@ -140,13 +142,10 @@ public final class ClusterFormation {
           && nanos.getAsLong() - foreignSince < OUTDATED_FOR.toNanos();
     }
     foreignSince = null;
-    List<ClusterRecord.Seed> seeds =
-        members.stream()
-            .sorted(Comparator.comparing(ClusterRecord.Seed::address))
-            .limit(MAX_SEEDS)
-            .toList();
-    if (read.value().equals(last) || !read.value().seeds().equals(seeds)) {
-      var _ = write(read, seeds, members.size());
+    List<ClusterRecord.Seed> sorted =
+        members.stream().sorted(Comparator.comparing(ClusterRecord.Seed::address)).toList();
+    if (read.value().equals(last) || !read.value().seeds().equals(seeds(sorted))) {
+      var _ = write(read, sorted);
     } else {
       last = read.value();
     }
@@ -165,10 +164,21 @@ public final class ClusterFormation {
     return Collections.disjoint(mayWin ? members : seen, record.seeds());
   }
 
+  /** Members of all versions must agree on these, or each would rewrite the record at each beat. */
+  private static List<ClusterRecord.Seed> seeds(List<ClusterRecord.Seed> members) {
+    return members.stream().limit(MAX_SEEDS).toList();
+  }
+
   private boolean write(
-      Records.@Nullable Read<ClusterRecord> read, List<ClusterRecord.Seed> seeds, int size) {
+      Records.@Nullable Read<ClusterRecord> read, List<ClusterRecord.Seed> members) {
+    List<ClusterRecord.Seed> others = members.stream().skip(MAX_SEEDS).toList();
     ClusterRecord next =
-        new ClusterRecord(read == null ? 1 : read.value().beat() + 1, seeds, size, self);
+        new ClusterRecord(
+            read == null ? 1 : read.value().beat() + 1,
+            seeds(members),
+            members.size(),
+            self,
+            others.isEmpty() ? null : others);
     boolean written = records.put(NAME, read, next);
     last = written ? next : null;
     return written;

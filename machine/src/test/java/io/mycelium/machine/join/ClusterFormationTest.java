@@ -205,6 +205,18 @@ final class ClusterFormationTest {
   }
 
   @Test
+  void candidate_ofALargeCluster_learnsOfEveryMember() {
+    ClusterFormation member = node(start(10, 10));
+    assertThat(member.asCandidate()).isEqualTo(FORMS);
+    assertThat(member.asMember(IntStream.range(10, 50).mapToObj(n -> start(n, n)).toList()))
+        .isTrue();
+
+    ClusterFormation candidate = node(start(50, 50));
+    assertThat(candidate.asCandidate()).isEqualTo(joins(IntStream.range(10, 50).toArray()));
+    assertThat(candidate.nodesAt(joins(49).orElseThrow())).containsExactly("id-49");
+  }
+
+  @Test
   void largerCluster_stays_whileResumedMembersStillCountIt() {
     List<ClusterRecord.Seed> all = IntStream.range(10, 50).mapToObj(n -> start(n, n)).toList();
     ClusterFormation resumed = node(all.getFirst());
