@@ -74,4 +74,9 @@ public interface FileStore {
    * answer, are left out.
    */
   Map<NodeId, Long> holders(Collection<StoredFile> files);
+
+  /** Whether every member says that it lacks the file. One that does not answer may have it. */
+  default boolean isAbsent(StoredFile file) {
+    return holders(List.of(file)).isEmpty();
+  }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
@@ -16,13 +17,8 @@ import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Asks the members for their copies of bundles and needed files, for the list of problems. */
 final class CopyChecks {
@@ -45,10 +41,12 @@ final class CopyChecks {
 
   void addTo(ProblemBoard board) {
     board.add("copies", EVERY, this::bundles);
-    board.add(
-        "needed files",
-        EVERY,
-        () -> CopyProblems.ofMissingFiles(files.current()).stream().toList());
+    board.add("needed files", EVERY, this::neededFiles);
+  }
+
+  private List<Finding> neededFiles() {
+    FilePeers.Absent absent = files.current();
+    return CopyProblems.ofMissingFiles(absent.files(), absent.isCertain());
   }
 
   private List<Finding> bundles() {
@@ -59,41 +57,34 @@ final class CopyChecks {
       return List.of();
     }
     List<NodeCard> cards = context.reachableCards();
-    Map<NodeId, CompletableFuture<PeerEndpoint.Inventory>> held =
-        cards.stream().map(NodeCard::node).collect(Collectors.toMap(node -> node, this::inventory));
+    Map<NodeId, PeerEndpoint.Inventory> held = inventories(cards);
     List<CopyProblems.Copies> copies =
         context
             .registry()
             .verified()
             .bundles()
             .filter(release -> release.withdrawn().isEmpty())
-            .map(
-                release ->
-                    copies(
-                        release.publication(),
-                        cards,
-                        node -> Objects.requireNonNull(held.get(node)).join()))
+            .map(release -> copies(release.publication(), cards, held))
             .toList();
-    return Stream.concat(
-            CopyProblems.ofMissingBundles(copies).stream(),
-            CopyProblems.ofBundles(copies, wanted)
-                .map(finding -> finding.after(cache.healAfter().plus(HEALING)))
-                .stream())
-        .toList();
+    boolean isCertain = held.keySet().containsAll(context.reach().get().members());
+    return CopyProblems.ofBundles(copies, wanted, cache.healAfter().plus(HEALING), isCertain);
   }
 
-  private CompletableFuture<PeerEndpoint.Inventory> inventory(NodeId node) {
-    return context
-        .peers()
-        .inventoryOf(node)
-        .exceptionally(_ -> PeerEndpoint.Inventory.of(Set.of()))
-        .toCompletableFuture();
+  /** The bundles of those nodes that answer. */
+  private Map<NodeId, PeerEndpoint.Inventory> inventories(List<NodeCard> cards) {
+    Map<NodeId, PeerEndpoint.Inventory> held = new ConcurrentHashMap<>();
+    cards.stream()
+        .map(NodeCard::node)
+        .map(node -> context.peers().inventoryOf(node).thenAccept(answer -> held.put(node, answer)))
+        .toList()
+        .forEach(asked -> asked.exceptionally(_ -> null).toCompletableFuture().join());
+    return held;
   }
 
   private CopyProblems.Copies copies(
-      Publication bundle, List<NodeCard> cards, Function<NodeId, PeerEndpoint.Inventory> held) {
+      Publication bundle, List<NodeCard> cards, Map<NodeId, PeerEndpoint.Inventory> held) {
     Digest root = bundle.root();
-    long holders = machines(cards, node -> held.apply(node).has(root));
+    long holders = machines(cards, node -> held.containsKey(node) && held.get(node).has(root));
     return new CopyProblems.Copies(
         bundle.component() + "@" + bundle.bundleVersion(),
         // In a fleet on one machine, no node lists the source folder.

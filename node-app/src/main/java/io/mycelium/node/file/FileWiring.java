@@ -97,7 +97,7 @@ public final class FileWiring {
 
   /** A list whose holders are down counts as absent, so that it is itself found missing. */
   private byte[] readUnlessMissing(StoredFile list) {
-    if (!files.peers().withoutCopy(List.of(list.digest())).isEmpty()) {
+    if (!files.peers().withoutCopy(List.of(list.digest())).files().isEmpty()) {
       throw new FileStoreException(
           FileStoreException.Reason.ABSENT, "no running member has " + list.digest());
     }

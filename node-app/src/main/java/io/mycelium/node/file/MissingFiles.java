@@ -1,5 +1,6 @@
 package io.mycelium.node.file;
 
+import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ public final class MissingFiles {
   private record Result(List<Digest> missing, long dueNanos) {}
 
   private final Supplier<Optional<Set<Digest>>> needed;
-  private final Function<Collection<Digest>, List<Digest>> withoutCopy;
+  private final Function<Collection<Digest>, FilePeers.Absent> withoutCopy;
   private final Executor blocking;
   private final LongSupplier nanos;
   private @Nullable CompletableFuture<Result> search;
@@ -37,7 +38,7 @@ public final class MissingFiles {
 
   MissingFiles(
       Supplier<Optional<Set<Digest>>> needed,
-      Function<Collection<Digest>, List<Digest>> withoutCopy,
+      Function<Collection<Digest>, FilePeers.Absent> withoutCopy,
       Executor blocking,
       LongSupplier nanos) {
     this.needed = needed;
@@ -47,7 +48,7 @@ public final class MissingFiles {
   }
 
   /** The files that the last search missed and that are still missing. Blocks; fails if unknown. */
-  public synchronized List<Digest> current() {
+  public synchronized FilePeers.Absent current() {
     if (search == null
         || search.isCompletedExceptionally()
         || (search.isDone() && nanos.getAsLong() - search.join().dueNanos() >= 0)) {
@@ -74,6 +75,6 @@ public final class MissingFiles {
                         FileStoreException.Reason.UNAVAILABLE,
                         "the files of open work can't be listed"));
     long restNanos = Math.min(REST_FACTOR * (nanos.getAsLong() - start), MAX_REST.toNanos());
-    return new Result(withoutCopy.apply(digests), nanos.getAsLong() + restNanos);
+    return new Result(withoutCopy.apply(digests).files(), nanos.getAsLong() + restNanos);
   }
 }

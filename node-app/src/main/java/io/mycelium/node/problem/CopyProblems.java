@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds bundles, files and volumes that lack copies. */
 public final class CopyProblems {
@@ -31,8 +32,28 @@ public final class CopyProblems {
    */
   public record Copies(String name, long holders, long eligible) {}
 
+  /**
+   * The problems of bundles.
+   *
+   * @param healing how long the fleet may take to replace a copy
+   * @param isCertain whether all members have told their copies
+   */
+  public static List<Finding> ofBundles(
+      List<Copies> bundles, int wanted, Duration healing, boolean isCertain) {
+    return ifCertain(
+        Stream.concat(
+            ofMissingBundles(bundles).stream(),
+            ofScarceBundles(bundles, wanted).map(each -> each.after(healing)).stream()),
+        isCertain);
+  }
+
+  /** A member that can't be reached or does not answer may be running, and have the copies. */
+  private static List<Finding> ifCertain(Stream<Finding> found, boolean isCertain) {
+    return found.map(each -> isCertain ? each : each.ifListed()).toList();
+  }
+
   /** One problem for all bundles that have a copy, but fewer than are wanted and possible. */
-  public static Optional<Finding> ofBundles(List<Copies> bundles, int wanted) {
+  private static Optional<Finding> ofScarceBundles(List<Copies> bundles, int wanted) {
     List<String> lacking =
         bundles.stream()
             .filter(
@@ -55,7 +76,7 @@ public final class CopyProblems {
   }
 
   /** One problem for all bundles without a copy. */
-  public static Optional<Finding> ofMissingBundles(List<Copies> bundles) {
+  private static Optional<Finding> ofMissingBundles(List<Copies> bundles) {
     return withoutCopy(
         "releases",
         "releases",
@@ -64,12 +85,14 @@ public final class CopyProblems {
   }
 
   /** One problem for all files that work needs and that have no copy. */
-  public static Optional<Finding> ofMissingFiles(List<Digest> missing) {
-    return withoutCopy(
-        "needed-files",
-        "files of open work or schedules",
-        missing.stream().map(Digest::hex).toList(),
-        "start the members that are down, or give the same content to any task with --file; or else cancel the work, or replace the schedule");
+  public static List<Finding> ofMissingFiles(List<Digest> missing, boolean isCertain) {
+    Optional<Finding> found =
+        withoutCopy(
+            "needed-files",
+            "files of open work or schedules",
+            missing.stream().map(Digest::hex).toList(),
+            "start the members that are down, or give the same content to any task with --file; or else cancel the work, or replace the schedule");
+    return ifCertain(found.stream(), isCertain);
   }
 
   private static Optional<Finding> withoutCopy(

@@ -98,7 +98,12 @@ final class SealedWatch {
 
   private void findMissing(List<Seal> seals) {
     long freed = log.seals().current().freedIndex();
-    List<Seal> all = seals.stream().filter(seal -> !files.isReachable(seal)).toList();
+    Set<Seal> listed = Set.copyOf(missing);
+    List<Seal> all =
+        seals.stream()
+            .filter(seal -> !files.isReachable(seal))
+            .filter(seal -> listed.contains(seal) || files.fleet().isAbsent(seal.file()))
+            .toList();
     List<Seal> lost = all.stream().filter(seal -> seal.lastIndex() <= freed).toList();
     unfreedRounds = all.size() > lost.size() ? unfreedRounds + 1 : 0;
     missing = unfreedRounds > REWRITE_ROUNDS ? all : lost;

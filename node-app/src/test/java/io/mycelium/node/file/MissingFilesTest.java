@@ -3,6 +3,7 @@ package io.mycelium.node.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.distribution.Digest;
 import java.util.HashSet;
 import java.util.Optional;
@@ -21,27 +22,29 @@ final class MissingFilesTest {
             nanos++;
             return needed;
           },
-          digests -> digests.stream().filter(digest -> !stored.contains(digest)).toList(),
+          digests ->
+              new FilePeers.Absent(
+                  digests.stream().filter(digest -> !stored.contains(digest)).toList(), true),
           Runnable::run,
           () -> nanos);
 
   @Test
   void file_thatIsStoredAgain_isFoundWithoutAnotherSearch() {
-    assertThat(missing.current()).containsExactly(INPUT);
+    assertThat(missing.current().files()).containsExactly(INPUT);
     stored.add(INPUT);
 
-    assertThat(missing.current()).isEmpty();
+    assertThat(missing.current().files()).isEmpty();
     assertThat(nanos).isOne();
   }
 
   @Test
   void search_withoutTheJournal_fails_andIsRepeatedAtOnce() {
-    assertThat(missing.current()).containsExactly(INPUT);
+    assertThat(missing.current().files()).containsExactly(INPUT);
     nanos += 100;
     needed = Optional.empty();
     assertThatThrownBy(missing::current).hasMessageContaining("can't be listed");
 
     needed = Optional.of(Set.of());
-    assertThat(missing.current()).isEmpty();
+    assertThat(missing.current().files()).isEmpty();
   }
 }

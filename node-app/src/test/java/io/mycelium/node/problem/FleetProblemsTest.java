@@ -14,6 +14,7 @@ import io.mycelium.actors.spore.CardCapacity;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Json;
@@ -32,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class FleetProblemsTest {
@@ -302,10 +305,33 @@ final class FleetProblemsTest {
             new CopyProblems.Copies("c@1", 0, 1),
             new CopyProblems.Copies("d@1", 2, 3));
 
-    assertThat(CopyProblems.ofBundles(bundles, 2).orElseThrow().problem().says())
-        .endsWith("1 (b@1 has 1)");
-    assertThat(CopyProblems.ofMissingBundles(bundles).orElseThrow().problem().says())
-        .endsWith("1 (c@1)");
+    assertThat(CopyProblems.ofBundles(bundles, 2, Duration.ZERO, true))
+        .extracting(each -> each.problem().says())
+        .satisfiesExactly(
+            says -> assertThat(says).endsWith("1 (c@1)"),
+            says -> assertThat(says).endsWith("1 (b@1 has 1)"));
+  }
+
+  @Test
+  void copies_whileAMemberDoesNotAnswer_beginNoProblem_andEndNone() {
+    List<CopyProblems.Copies> bundles =
+        List.of(new CopyProblems.Copies("a@1", 0, 1), new CopyProblems.Copies("b@1", 1, 3));
+    Function<Boolean, List<Finding>> found =
+        isCertain ->
+            Stream.concat(
+                    CopyProblems.ofBundles(bundles, 2, Duration.ZERO, isCertain).stream(),
+                    CopyProblems.ofMissingFiles(List.of(Digest.of(new byte[1])), isCertain)
+                        .stream())
+                .toList();
+    Findings findings = Findings.NONE;
+    List<Integer> listed = new ArrayList<>();
+
+    for (boolean isCertain : List.of(false, false, true, true, false)) {
+      findings = findings.after(found.apply(isCertain), Instant.ofEpochSecond(60L * listed.size()));
+      listed.add(findings.listed().size());
+    }
+
+    assertThat(listed).containsExactly(0, 0, 1, 3, 3);
   }
 
   @Test

@@ -60,9 +60,15 @@ final class SealedFileKeeperTest {
   }
 
   /** A fleet in which two nodes have every file. */
-  record TwoHolders(FileFolder own, BooleanSupplier reachable) implements FileStore {
+  record TwoHolders(FileFolder own, BooleanSupplier reachable, BooleanSupplier members)
+      implements FileStore {
     TwoHolders(FileFolder own) {
-      this(own, () -> true);
+      this(own, () -> true, () -> true);
+    }
+
+    @Override
+    public boolean isAbsent(StoredFile file) {
+      return !reachable.getAsBoolean() && !members.getAsBoolean();
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,7 @@ final class SealingRoundsTest {
   private boolean journalIsElsewhere = true;
   private boolean twoMachines;
   private boolean hasHolders = true;
+  private boolean holdersAreMembers;
 
   @BeforeEach
   void start(@TempDir Path journal, @TempDir Path node) throws IOException {
@@ -70,7 +72,7 @@ final class SealingRoundsTest {
             archive,
             node.resolve("draft"),
             own,
-            new SealedFileKeeperTest.TwoHolders(own, () -> hasHolders),
+            new SealedFileKeeperTest.TwoHolders(own, () -> hasHolders, () -> holdersAreMembers),
             () -> settings);
     SecondCopies copies =
         new SecondCopies(
@@ -174,6 +176,21 @@ final class SealingRoundsTest {
 
     IntStream.range(0, 3).forEach(_ -> watch.tend());
     assertThat(watch.findings("node-1").toString()).contains("sealed-file-lost");
+  }
+
+  @Test
+  void file_whoseHoldersDoNotAnswer_isNeitherLostNorFound() throws IOException {
+    hasHolders = false;
+    Files.delete(file());
+    List<Integer> listed = new ArrayList<>();
+
+    for (boolean areMembers : List.of(true, false, true)) {
+      holdersAreMembers = areMembers;
+      IntStream.range(0, 4).forEach(_ -> watch.tend());
+      listed.add(watch.findings("node-1").size());
+    }
+
+    assertThat(listed).containsExactly(0, 1, 1);
   }
 
   @ParameterizedTest

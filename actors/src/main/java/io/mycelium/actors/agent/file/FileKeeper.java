@@ -121,12 +121,12 @@ public final class FileKeeper {
       passedMs = folder.nowMs();
       dueMs = folder.nowMs() + RETRY_AFTER.toMillis();
       uploads.dropIdle(FileUploads.KEPT);
-      long failed = pass(now);
-      singleCopies = failed;
-      if (failed > 0) {
-        LOG.warn("{} files are on this node only, because no other node takes them", failed);
+      Unhealed failed = pass(now);
+      singleCopies = failed.isCertain() ? failed.files() : Math.min(singleCopies, failed.files());
+      if (singleCopies > 0) {
+        LOG.warn("{} files are on this node only, because no other node takes them", singleCopies);
       }
-      dueMs = folder.nowMs() + (failed > 0 ? RETRY_AFTER : PASS_EVERY).toMillis();
+      dueMs = folder.nowMs() + (failed.files() > 0 ? RETRY_AFTER : PASS_EVERY).toMillis();
     }
     if (Math.abs(folder.nowMs() - lossesCheckedMs) >= RETRY_AFTER.toMillis()) {
       lossesCheckedMs = folder.nowMs();
@@ -151,7 +151,10 @@ public final class FileKeeper {
     damaged.stream()
         .filter(digest -> nodes.suffice(survey.copies().getOrDefault(digest, Map.of()).keySet()))
         .forEach(folder.deletions()::forgetDamage);
-    return damaged.stream().filter(digest -> survey.latest(digest).isEmpty()).toList();
+    return damaged.stream()
+        .filter(digest -> survey.latest(digest).isEmpty())
+        .filter(peers.isWhole(survey) ? _ -> true : Set.copyOf(lost)::contains)
+        .toList();
   }
 
   /** The files whose copy on this node was damaged, and that no running member has. */
@@ -174,15 +177,19 @@ public final class FileKeeper {
     return singleCopies;
   }
 
-  /** Returns how many files still lack their second copy. */
-  private long pass(FileNodes nodes) {
+  /** How many files still lack their second copy, and whether all members have said so. */
+  private record Unhealed(long files, boolean isCertain) {}
+
+  private Unhealed pass(FileNodes nodes) {
     long askedMs = folder.nowMs();
     Optional<FileReferences> open = references.get();
     Times times = beginExpiry(open, askedMs);
     long failed = 0;
+    boolean isCertain = true;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
       List<FileCopy> own = folder.listAccessible(group);
       FilePeers.Survey survey = survey(own);
+      isCertain &= peers.isWhole(survey);
       failed +=
           own.stream()
               .flatMap(copy -> carryOut(facts(copy, survey, open, nodes), times).stream())
@@ -192,7 +199,7 @@ public final class FileKeeper {
               .filter(healed -> !healed)
               .count();
     }
-    return failed;
+    return new Unhealed(failed, isCertain);
   }
 
   private Times beginExpiry(Optional<FileReferences> open, long askedMs) {
@@ -208,6 +215,7 @@ public final class FileKeeper {
         .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
     peers
         .withoutCopy(open.files(FileDecisions::needsCopy))
+        .files()
         .forEach(digest -> folder.deletions().noteNeed(digest, folder.nowMs()));
     folder.noteExpiry(oldestMs);
   }
@@ -311,7 +319,7 @@ public final class FileKeeper {
                     new FileStoreException(
                         FileStoreException.Reason.UNAVAILABLE,
                         "it is down, and the list of the files that open work needs can't be read"));
-    return peers.withoutCopy(wanted).size();
+    return peers.withoutCopy(wanted).files().size();
   }
 
   /** How many files of this node have no copy on another node that answers. */

@@ -202,12 +202,27 @@ public record FilePeers(
     return survey(FileFolder.EMPTY.digest()).answered();
   }
 
-  /** The given files that no answering node has, sorted. */
-  public List<Digest> withoutCopy(Collection<Digest> digests) {
+  /** Whether all members have answered. Otherwise a file may have more copies than were found. */
+  boolean isWhole(Survey survey) {
+    return survey.answered().size() >= nodes.get().members();
+  }
+
+  /**
+   * The files that no answering node has.
+   *
+   * @param files sorted
+   * @param isCertain whether all members have answered
+   */
+  public record Absent(List<Digest> files, boolean isCertain) {}
+
+  /** Those of the given files that no answering node has. */
+  public Absent withoutCopy(Collection<Digest> digests) {
     List<Digest> sought =
         digests.stream().filter(digest -> folder.findAccessible(digest).isEmpty()).toList();
     Survey survey = survey(sought, false, ANSWER_LIMIT);
-    return sought.stream().filter(digest -> !survey.copies().containsKey(digest)).sorted().toList();
+    return new Absent(
+        sought.stream().filter(digest -> !survey.copies().containsKey(digest)).sorted().toList(),
+        isWhole(survey));
   }
 
   /** The same without the other nodes that are not accepted. */

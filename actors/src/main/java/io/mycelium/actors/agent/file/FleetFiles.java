@@ -226,6 +226,12 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
     return bytes;
   }
 
+  @Override
+  public boolean isAbsent(StoredFile file) {
+    FilePeers.Survey survey = peers.survey(file.digest());
+    return survey.holders(file).isEmpty() && peers.isWhole(survey);
+  }
+
   static List<Digest> digests(List<StoredFile> files) {
     return files.stream().map(StoredFile::digest).toList();
   }

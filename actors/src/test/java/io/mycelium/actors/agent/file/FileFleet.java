@@ -85,6 +85,9 @@ final class FileFleet implements AutoCloseable {
   /** If set, each further node finds its peers as a member does. */
   volatile @Nullable RealSearches searches;
 
+  /** The running nodes that the others can't reach. */
+  volatile Set<Node> unreachable = Set.of();
+
   volatile Duration healAfter = Duration.ZERO;
   volatile long budgetBytes = 1000;
   volatile long freeBytes = Long.MAX_VALUE / 2;
@@ -230,7 +233,9 @@ final class FileFleet implements AutoCloseable {
   private FileNodes view(NodeId self) {
     return new FileNodes(
         self,
-        running.values().stream().collect(Collectors.toMap(node -> node.id, node -> node.card)),
+        running.values().stream()
+            .filter(node -> node.id.equals(self) || !unreachable.contains(node))
+            .collect(Collectors.toMap(node -> node.id, node -> node.card)),
         running.size());
   }
 

@@ -226,6 +226,33 @@ final class FleetFilesTest extends FileFleetFixture {
   }
 
   @Test
+  void round_countsNoFileAsSingleOrLost_whileAMemberIsUnreachable() throws IOException {
+    Node first = fleet.start("a");
+    Node second = fleet.start("b");
+    keep(first, bytes(10));
+    StoredFile damaged = keep(first, bytes(20));
+    fleet.unreachable = Set.of(first, second);
+    damage(first, damaged, 0);
+    first.keeper.scrub(Long.MAX_VALUE);
+
+    fleet.after(Duration.ofMinutes(1));
+    assertThat(first.keeper.singleCopies()).isZero();
+    assertThat(first.keeper.lost()).isEmpty();
+    assertThat(first.files.isAbsent(damaged)).isFalse();
+    assertThat(first.files.peers().withoutCopy(List.of(damaged.digest())))
+        .isEqualTo(new FilePeers.Absent(List.of(damaged.digest()), false));
+
+    second.stop();
+    assertThat(first.files.isAbsent(damaged)).isTrue();
+    fleet.after(Duration.ofMinutes(1));
+    assertThat(first.keeper.lost()).containsExactly(damaged.digest());
+
+    fleet.unreachable = Set.of(fleet.start("c"));
+    fleet.after(Duration.ofMinutes(1));
+    assertThat(first.keeper.lost()).as("what was known stays").containsExactly(damaged.digest());
+  }
+
+  @Test
   void round_afterALoss_replacesTheCopy() throws IOException {
     Node first = fleet.start("a");
     fleet.start("b");
