@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 
 /**
  * Programs that count a step each second until they are told to stop. Each step is also recorded on
@@ -129,18 +130,20 @@ record LongPrograms(HostFleet fleet, String name) {
     Stream.concat(kept.stream(), moved.stream()).forEach(this::ended);
     List<String> steps = onEachNode("steps");
     // The first attempt that runs need not have the number 1.
+    SoftAssertions all = new SoftAssertions();
     for (String task : kept) {
       List<Integer> attempts = attemptsInTime(task, steps);
-      assertThat(attempts.stream().distinct()).as(task).hasSize(1);
-      assertThat(attempts).as(task).hasSize(stepsInResult(task, steps));
-      assertThat(ended(task).path("adoptions").asInt()).as(task).isPositive();
+      all.assertThat(attempts.stream().distinct()).as("attempts of the kept %s", task).hasSize(1);
+      all.assertThat(attempts).as("steps of %s", task).hasSize(stepsInResult(task, steps));
+      all.assertThat(ended(task).path("adoptions").asInt()).as("%s", ended(task)).isPositive();
     }
     for (String task : moved) {
       List<Integer> attempts = attemptsInTime(task, steps);
-      assertThat(attempts).as(task).isSorted();
-      assertThat(attempts.stream().distinct()).as(task).hasSizeGreaterThan(1);
-      assertThat(stepsInResult(task, steps)).as(task).isPositive();
+      all.assertThat(attempts).as("attempts of the moved %s", task).isSorted();
+      all.assertThat(attempts.stream().distinct()).as("%s", ended(task)).hasSizeGreaterThan(1);
+      all.assertThat(stepsInResult(task, steps)).as("steps of %s", task).isPositive();
     }
+    all.assertAll();
   }
 
   /** The attempt of each of the task's steps, by the clock that all hosts share. */

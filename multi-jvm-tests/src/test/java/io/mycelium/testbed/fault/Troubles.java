@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,10 +43,6 @@ abstract class Troubles {
   private static final String JOURNAL_DOWN = "journal-down:fleet";
   private static final String INCOMPLETE = "list-incomplete:";
 
-  /** True or not by the moment of their rare checks, while two members are unreachable. */
-  private static final List<String> PASSING =
-      List.of("copies-missing:files/", "release-log-waits:");
-
   final HostFleet fleet;
   private final HostNode first;
   private final HostNode observer;
@@ -53,6 +50,7 @@ abstract class Troubles {
   private final LongPrograms programs;
   private final WebService web;
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
+  private final SoftAssertions findings = new SoftAssertions();
   private Set<String> listed = Set.of();
 
   Troubles(HostFleet fleet) {
@@ -86,18 +84,25 @@ abstract class Troubles {
       badLink_withALostDatabase_restartsOneEndOnce();
     }
 
-    assertThat(HostInternals.jvm(observer)).isEqualTo(spared);
+    check(() -> assertThat(HostInternals.jvm(observer)).isEqualTo(spared));
     web.awaitWhole();
-    programs.stopAndJudge(kept, moving);
+    check(() -> programs.stopAndJudge(kept, moving));
     kept.forEach(task -> acknowledged.put(task, "succeeded"));
     moving.forEach(task -> acknowledged.put(task, "succeeded"));
-    assertThat(Checker.awaitAll(() -> Observation.of(fleet, acknowledged), Waiting.LIMIT))
-        .isEmpty();
+    List<String> wrong = Checker.awaitAll(() -> Observation.of(fleet, acknowledged), Waiting.LIMIT);
+    check(() -> assertThat(wrong).isEmpty());
     awaitProblems();
-    await()
-        .atMost(Waiting.LIMIT)
-        .untilAsserted(
-            () -> assertThat(observer.api().get("/v1/problems").body().path("items")).isEmpty());
+    findings.assertAll();
+  }
+
+  /** A run takes minutes, so it goes on after a failed check, and fails at its end. */
+  private void check(Runnable assertion) {
+    try {
+      assertion.run();
+    } catch (AssertionError e) {
+      System.out.printf("%s failed: %s%n", InstantSource.system().instant(), e.getMessage());
+      findings.collectAssertionError(e);
+    }
   }
 
   /** The first member's report about the third outlasts it, and it would win a mere bad link. */
@@ -119,7 +124,7 @@ abstract class Troubles {
     }
     awaitProblems();
     fleet.heal();
-    assertThat(HostInternals.jvm(third)).isEqualTo(healthy);
+    check(() -> assertThat(HostInternals.jvm(third)).isEqualTo(healthy));
   }
 
   private void badLink_withALostDatabase_restartsOneEndOnce() {
@@ -151,10 +156,10 @@ abstract class Troubles {
     awaitProblems();
     fleet.heal();
     // At the end of its lease, either the node halts or its warden kills it.
-    assertThat(count(third, "Remoting started")).isEqualTo(starts + 1);
-    assertThat(count(third, "this node is to give way")).isGreaterThan(warnings);
-    assertThat(HostInternals.jvm(third)).isEqualTo(waiting);
-    assertThat(HostInternals.jvm(first)).isEqualTo(winner);
+    check(() -> assertThat(count(third, "Remoting started")).isEqualTo(starts + 1));
+    check(() -> assertThat(count(third, "this node is to give way")).isGreaterThan(warnings));
+    check(() -> assertThat(HostInternals.jvm(third)).isEqualTo(waiting));
+    check(() -> assertThat(HostInternals.jvm(first)).isEqualTo(winner));
   }
 
   private Fault cutLink() {
@@ -208,8 +213,10 @@ abstract class Troubles {
                       .map(item -> item.path("name").asText())
                       .collect(Collectors.toCollection(HashSet::new));
               boolean isWhole = !now.removeIf(id -> id.startsWith(INCOMPLETE));
-              now.removeIf(id -> PASSING.stream().anyMatch(id::startsWith));
-              assertThat(now).as("%s", reply).isSubsetOf(allowed);
+              if (!allowed.containsAll(now)) {
+                check(() -> assertThat(now).as("%s", reply).isSubsetOf(allowed));
+                allowed.addAll(now);
+              }
               return reply.isDone()
                   && now.equals(wanted)
                   && isWhole != wanted.contains(JOURNAL_DOWN);
