@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,7 +234,7 @@ final class RemediesTest {
   void dryRun_onlyWarnsOfAClashThatIsNotCertain(
       String second, String outputs, @Nullable String declared) {
     FakeSteps fleet = Runs.fleet(1);
-    fleet.declaredOutputs = Stream.ofNullable(declared).toList();
+    fleet.declaredOutputs = declared == null ? List.of() : List.of(declared);
 
     assertThat(Runs.run(twoSteps(second) + outputs, DRY, fleet).warnings())
         .singleElement()

@@ -98,8 +98,8 @@ public final class ClusterFormation {
 
   /** The ids of the nodes that the last step has found at these addresses. */
   public List<String> nodesAt(List<MemberAddress> addresses) {
-    return Stream.ofNullable(last)
-        .flatMap(ClusterRecord::members)
+    Stream<ClusterRecord.Seed> members = last == null ? Stream.empty() : last.members();
+    return members
         .filter(seed -> addresses.contains(listening(seed)))
         .map(ClusterRecord.Seed::node)
         .toList();
