@@ -139,8 +139,8 @@ final class Connection {
     }
   }
 
-  /** Brings back the outputs of an ended task. */
-  void bringBack(Task task, Invocation invocation) {
+  /** Brings back the outputs of an ended task, and returns its inputs. */
+  Set<NamedFile> bringBack(Task task, Invocation invocation) {
     Optional<String> gone = EarlierWork.whyGone(task);
     if (gone.isPresent()) {
       throw new RefusedException(
@@ -150,12 +150,11 @@ final class Connection {
     List<NamedFile> outputs = outlasting(() -> transfers.get().expand(task.outputs()));
     List<NamedFile> inputs =
         Objects.requireNonNullElse(task.facts(TaskStatusFacts.Files.class).inputs(), List.of());
+    Set<NamedFile> given = Set.copyOf(outlasting(() -> transfers.get().expand(inputs)));
     new Outputs(
             invocation, (file, target) -> outlasting(() -> download(transfers.get(), file, target)))
-        .bringBack(
-            outputs,
-            Set.copyOf(outlasting(() -> transfers.get().expand(inputs))),
-            task.hasSucceeded());
+        .bringBack(outputs, given, task.hasSucceeded());
+    return given;
   }
 
   private static Path download(FileTransfers transfers, NamedFile file, Path target) {

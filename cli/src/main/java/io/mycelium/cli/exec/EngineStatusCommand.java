@@ -6,6 +6,7 @@ import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.LogQuery;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.OperatorWords;
@@ -107,16 +108,30 @@ final class EngineStatusCommand extends FleetCommand {
   private String finish(Task task) throws IOException {
     Optional<Invocation> invocation = records.open(task.id());
     if (!task.hasSucceeded()) {
-      note("mycelium: " + TerminalText.block(Connection.failure(task), 2));
+      boolean lackedMemory =
+          task.state().equals(FAILED)
+              && task.facts(TaskStatusFacts.Failure.class).code().equals("memory-limit");
+      String failure = Connection.failure(task);
+      note(
+          "mycelium: "
+              + TerminalText.block(
+                  lackedMemory
+                      ? failure.replaceFirst(
+                          "raise 'memory' in .*",
+                          "raise 'mem_mb' of the rule, or 'memory' of the WDL task")
+                      : failure,
+                  2));
       connection.client().log(task.id(), LOG_END).forEach(each -> note("  | " + each.line()));
-      if (task.state().equals(FAILED)
-          && task.facts(TaskStatusFacts.Failure.class).code().equals("memory-limit")) {
-        note("mycelium: a workflow sets that limit with 'mem_mb' or 'memory' of its rule or task");
-      }
     }
     if (invocation.isPresent()) {
-      connection.bringBack(task, invocation.get());
-      RuleBenchmarks.place(invocation.get().places().workdir());
+      Set<NamedFile> inputs = connection.bringBack(task, invocation.get());
+      Optional<SideFiles> others = SideFiles.of(invocation.get());
+      if (others.isPresent()) {
+        others
+            .get()
+            .place(invocation.get().places(), inputs, records.submitted(task.id()))
+            .forEach(sentence -> note("mycelium: " + TerminalText.line(sentence)));
+      }
     } else if (task.hasSucceeded() && !task.outputs().isEmpty()) {
       throw new RefusedException(
           "%s has no record of it, so its outputs have no place; ask in the folder in which it was submitted"

@@ -47,6 +47,20 @@ final class EngineSubmitCommand extends FleetCommand {
           "With --snakemake: a folder that the Snakefile never searches, so that jobs don't get its names.")
   private List<String> absent = new ArrayList<>();
 
+  @Option(
+      names = "--env",
+      paramLabel = "NAME",
+      description =
+          "With --snakemake: a variable that jobs get from here. Viewers of the fleet can read its value.")
+  private List<String> sentVariables = new ArrayList<>();
+
+  @Option(
+      names = "--no-env",
+      paramLabel = "NAME",
+      description =
+          "With --snakemake: a variable that the workflow names, but that jobs can do without.")
+  private List<String> unsentVariables = new ArrayList<>();
+
   @Parameters(paramLabel = "COMMAND", description = "The program and its arguments.")
   private List<String> words = new ArrayList<>();
 
@@ -70,20 +84,35 @@ final class EngineSubmitCommand extends FleetCommand {
   }
 
   private int submitScript(Path script) throws IOException {
-    SnakemakeJob job = SnakemakeJob.parse(TextFile.read(script));
+    SnakemakeJob job = SnakemakeJob.parse(TextFile.read(script), sentVariables);
+    SnakemakeVariables variables =
+        new SnakemakeVariables(System.getenv(), sentVariables, unsentVariables);
+    variables.check(Path.of(job.snakefile().orElse("Snakefile")), options.shared);
+    String commands = variables.exports() + job.script();
     if (options.shared) {
       return submit(
-          options.invocation(job.command(), List.of(), List.of()), new Inputs(), job.options());
+          options.invocation(List.of("sh", "-c", commands), List.of(), List.of()),
+          new Inputs(),
+          job.options());
+    }
+    if (job.isGroup()) {
+      throw new RefusedException(
+          "a group of jobs needs a shared folder: write the profile with '-- --shared', or take 'group' out of the rules");
     }
     Places places = options.places();
     List<String> inputs = inputs(job, script, places);
+    List<String> outputs = declared(job.paths("output"), options.outputs);
+    List<String> logs = declared(job.paths("log"), options.logs);
+    SideFiles others = SideFiles.inNewFolder();
     Invocation invocation =
         options.invocation(
-            List.of("sh", "-c", RuleBenchmarks.collecting(job.script())),
-            declared(job.paths("output"), options.outputs),
-            declared(
-                job.paths("log"),
-                Stream.concat(options.logs.stream(), Stream.of(RuleBenchmarks.FOLDER)).toList()));
+            List.of(
+                "sh",
+                "-c",
+                others.collecting(
+                    commands, Stream.concat(outputs.stream(), logs.stream()).toList())),
+            outputs,
+            Stream.concat(logs.stream(), Stream.of(others.folder())).toList());
     Set<Path> leftOut =
         Stream.of(inputs, job.paths("output"), job.paths("log"), absent)
             .flatMap(List::stream)

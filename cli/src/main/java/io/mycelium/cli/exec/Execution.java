@@ -54,7 +54,7 @@ record Execution(String item, Invocation invocation, Inputs inputs, TaskSubmissi
     session.open().ended(ended.id());
     Optional<Integer> status;
     try {
-      fleet.bringBack(ended, invocation);
+      var _ = fleet.bringBack(ended, invocation);
     } finally {
       synchronized (session.open()) {
         status = streams.finish(ended);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,7 +32,7 @@ record JobRecords(Path folder) {
   }
 
   void add(TaskId job, Invocation invocation) throws IOException {
-    Files.createDirectories(folder);
+    Files.writeString(Files.createDirectories(folder).resolve(".gitignore"), "*\n");
     DurableFile.replace(file(job, "json"), Json.write(invocation).getBytes(StandardCharsets.UTF_8));
   }
 
@@ -40,6 +41,11 @@ record JobRecords(Path folder) {
     return Files.exists(file)
         ? Optional.of(Json.MAPPER.readValue(file.toFile(), Invocation.class))
         : Optional.empty();
+  }
+
+  /** When an open job was submitted. */
+  FileTime submitted(TaskId job) throws IOException {
+    return Files.getLastModifiedTime(file(job, "json"));
   }
 
   Optional<String> outcome(TaskId job) throws IOException {

@@ -30,7 +30,8 @@ record SnakemakeJob(String script, JsonNode properties) {
   /** Snakemake itself runs beside a job's command. */
   private static final long OWN_MEGABYTES = 200;
 
-  static SnakemakeJob parse(String text) {
+  /** {@code sent} are the variables whose values may be stored. */
+  static SnakemakeJob parse(String text, List<String> sent) {
     Optional<String> properties =
         text.lines().filter(line -> line.startsWith(PROPERTIES)).findFirst();
     String commands =
@@ -41,11 +42,17 @@ record SnakemakeJob(String script, JsonNode properties) {
           "the job script lacks the line '# properties' or the call of Snakemake; use Snakemake's own script");
     }
     String before = commands.substring(0, python.start());
-    Matcher variable = VARIABLE.matcher(before.replaceAll("'[^']*'", "''"));
-    if (variable.find()) {
+    Optional<String> variable =
+        VARIABLE
+            .matcher(before.replaceAll("'[^']*'", "''"))
+            .results()
+            .map(found -> found.group(1))
+            .filter(name -> !sent.contains(name))
+            .findFirst();
+    if (variable.isPresent()) {
       throw new RefusedException(
-          "the value of the variable %s would be stored in the event log, where viewers can read it; take it out of 'envvars', and give it to the shell in 'env' or as a secret"
-              .formatted(variable.group(1)));
+          "the value of the variable %s would be stored in the event log, where viewers can read it; allow that with '--env %1$s' in the profile's script 'submit', or let the rule read a secret of the shell instead"
+              .formatted(variable.get()));
     }
     // The node or the shell's environment may have Snakemake elsewhere than this machine.
     String found = "$(command -v snakemake || echo %s -m snakemake) ".formatted(python.group(1));
@@ -64,8 +71,8 @@ record SnakemakeJob(String script, JsonNode properties) {
     }
   }
 
-  List<String> command() {
-    return List.of("sh", "-c", script);
+  boolean isGroup() {
+    return properties.path("type").asText().equals("group");
   }
 
   /** The paths of its "input", "output" or "log". */

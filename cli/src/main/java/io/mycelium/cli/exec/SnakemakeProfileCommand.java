@@ -63,7 +63,7 @@ final class SnakemakeProfileCommand extends FleetCommand {
             "status",
             statusScript(),
             "cancel",
-            "# Snakemake kills this script after two seconds.\n%s \"$@\" &\nwait $!\n"
+            "# Snakemake gives this script only two seconds.\n%s \"$@\" &\n"
                 .formatted(verb("cancel")),
             CONFIG,
             config(top));

@@ -124,7 +124,11 @@ prepare() {
 
 run() (
   command -v -- "$1" >/dev/null || [ -e "$1" ] || {
-    printf "mycelium: the node %s has no program '%s': install it there, send it with --in, or use a --shell with an image or a conda environment\n" "$MYCELIUM_NODE" "$1" >&2
+    case $1 in
+      *' '*) _remedy="no shell reads a command, so put sh -c before it" ;;
+      *) _remedy="install it there, send it with --in, or use a --shell with an image or a conda environment" ;;
+    esac
+    printf "mycelium: the node %s has no program '%s': %s\n" "$MYCELIUM_NODE" "$1" "$_remedy" >&2
     exit 127
   }
   # Standard input is not forwarded, so a read must fail instead of finding it empty.

@@ -3,6 +3,7 @@ package io.mycelium.cli.exec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,8 @@ final class SnakemakeJobTest {
         # properties = {"input": ["a b"], "params": {"x": NaN}, "threads": 3, "resources": {%s}}
         cd '/w/a b=c' && %s/usr/bin/python3 -m snakemake --snakefile '/w/Snakefile' --config x=1
         """
-            .formatted(resources, before));
+            .formatted(resources, before),
+        List.of("ALLOWED"));
   }
 
   @Test
@@ -29,7 +31,7 @@ final class SnakemakeJobTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"KEY='hunter2' ", "export KEY='hunter2' && "})
+  @ValueSource(strings = {"KEY='hunter2' ", "export ALLOWED='1' KEY='hunter2' && "})
   void variables_areRefused_withoutTheirValues(String declaration) {
     assertThatThrownBy(() -> job("", declaration))
         .hasMessageContaining("KEY")

@@ -88,6 +88,7 @@ final class EnginesEndToEnd {
                 eventually 'grep -qs Submitted run.txt'
                 mycelium restart
                 wait $! || { cat run.txt; false; }
+                exits 1 grep -E 'has died|no fleet runs' run.txt
                 for made in parts sums logs total.txt; do diff -r $made ../alone/$made; done
                 mycelium audit attest total.txt --out ../proof
                 """);
@@ -147,8 +148,9 @@ final class EnginesEndToEnd {
   }
 
   @Test
-  void snakemake_seesTheNamesAndSizesOfUnsentFiles_whichTakeNoDisk_andGetsItsBenchmark()
-      throws Exception {
+  void
+      snakemake_seesTheNamesAndSizesOfUnsentFiles_whichTakeNoDisk_andGetsItsVariablesAndUndeclaredFiles()
+          throws Exception {
     terminal.run(
         "unsent",
         QUICKLY
@@ -161,10 +163,14 @@ final class EnginesEndToEnd {
             rule a:
                 output: "a"
                 benchmark: "times/a b.tsv"
-                shell: "sleep 1; echo {FOUND} $(stat -c %s huge) >{output}"
+                shell: "sleep 1; echo {FOUND} $(stat -c %s huge) >{output}; echo ${{MINQ:-0}} | tee -a table >a.index"
             END
-            mycelium engine snakemake-profile profile -- --without absent
+            export MINQ=30 && echo old >table
+            mycelium engine snakemake-profile undecided
+            exits 1 snakemake --profile undecided 2>refusal && grep -e '--env MINQ' refusal
+            mycelium engine snakemake-profile profile -- --without absent --env MINQ
             snakemake --profile profile
+            test "$(cat table a.index | xargs)" = 'old 30 30'
             test "$(cat a)" = '3 107374182400'
             grep -E '^1[.][0-9]+\\s0:00:01' 'times/a b.tsv'
             """);
