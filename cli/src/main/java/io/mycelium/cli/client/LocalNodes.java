@@ -1,5 +1,6 @@
 package io.mycelium.cli.client;
 
+import io.mycelium.machine.warden.RestartOrder;
 import io.mycelium.machine.warden.StartWait;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenState;
@@ -29,7 +30,7 @@ public final class LocalNodes {
     String problem = node.problem();
     String why =
         node.isReady()
-            ? node.name() + " has died"
+            ? node.name() + (RestartOrder.isUnderWay(data) ? " is restarting" : " has died")
             : "%s is %s%s"
                 .formatted(node.name(), node.phase(), problem.isEmpty() ? "" : ": " + problem);
     if (node.isHeld()) {
@@ -44,6 +45,14 @@ public final class LocalNodes {
             Optional.of(why), StartWait.of(folder, node), fullDisk(folder).or(() -> fullDisk(data)))
         .flatMap(Optional::stream)
         .collect(Collectors.joining("; "));
+  }
+
+  /** Why a directory has neither a warden nor a node, and what to do. */
+  public static String absence(Path data) {
+    return (RestartOrder.isUnderWay(data)
+            ? "the fleet in %s is restarting; try again in a moment"
+            : "no fleet runs in %1$s; start one with 'mycelium up --data %1$s'")
+        .formatted(data);
   }
 
   /** Why each node that is not ready takes no requests. */

@@ -164,8 +164,7 @@ public final class NodeClients {
     // Nodes answer without their warden too.
     List<WardenState.NodeState> running = LocalNodes.running(data);
     if (running.isEmpty() && WardenClient.find(data).isEmpty()) {
-      throw new RefusedException(
-          "no fleet runs in %s; start one with 'mycelium up --data %s'".formatted(data, data));
+      throw new RefusedException(LocalNodes.absence(data));
     }
     List<URI> ready =
         running.stream()

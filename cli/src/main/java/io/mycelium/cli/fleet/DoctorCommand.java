@@ -394,9 +394,10 @@ public final class DoctorCommand extends FleetCommand {
     int all = warden.get().state().nodes().size();
     String says =
         notReady.isEmpty()
-            ? "%s ready on this machine (the limit is %d)"
+            ? "%s started on this machine (the limit is %d)"
                 .formatted(
-                    all == 1 ? "1 node is" : "all " + all + " nodes are", FleetDirectory.MAX_NODES)
+                    all == 1 ? "1 node has" : "all " + all + " nodes have",
+                    FleetDirectory.MAX_NODES)
             : String.join(", ", notReady);
     return new Check("nodes", notReady.isEmpty(), says);
   }

@@ -33,6 +33,7 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.machine.warden.RestartOrder;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -168,7 +169,9 @@ public final class StatusCommand extends FleetCommand {
                         || known.nodes().stream().anyMatch(WardenState.NodeState::isRunning));
     if (state.isEmpty()) {
       status.problem(
-          "no fleet runs; start one with 'mycelium up --data %s'".formatted(fleet.data()));
+          RestartOrder.isUnderWay(fleet.data())
+              ? LocalNodes.absence(fleet.data())
+              : "no fleet runs; start one with 'mycelium up --data %s'".formatted(fleet.data()));
     } else if (state.get().isRunning()) {
       status.fact("warden", "running as process " + state.get().pid());
     } else {

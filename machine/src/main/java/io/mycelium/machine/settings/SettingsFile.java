@@ -39,6 +39,12 @@ final class SettingsFile {
       return config;
     } catch (NoSuchFileException e) {
       return ConfigFactory.empty();
+    } catch (StackOverflowError e) {
+      // The library has no limit of its own.
+      throw new IllegalArgumentException(
+          "%s is nested too deeply; no setting has more than ten levels, so remove the deeper ones"
+              .formatted(file),
+          e);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "the settings can't be read: " + OperatorWords.reason(e), e);

@@ -2,6 +2,8 @@ package io.mycelium.machine.warden;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 
 /**
@@ -14,6 +16,20 @@ import java.util.Map;
 public record RestartOrder(String launcher, Map<String, String> variables, boolean force) {
   /** The hidden command with which the next program checks the directory. */
   public static final String CHECK = "restart-check";
+
+  private static final Duration MAX_GAP = Duration.ofMinutes(2);
+
+  /** Exists from the order until the next warden starts. */
+  static Path mark(Path root) {
+    return root.resolve("restarting");
+  }
+
+  /** Whether the nodes of a directory stop or are away because of an order. */
+  public static boolean isUnderWay(Path root) {
+    return Instant.ofEpochMilli(mark(root).toFile().lastModified())
+        .plus(MAX_GAP)
+        .isAfter(Instant.now());
+  }
 
   /** The output of the start of a detached warden's successor. */
   public static Path log(Path root) {

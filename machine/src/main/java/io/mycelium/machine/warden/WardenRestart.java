@@ -6,6 +6,8 @@ import io.mycelium.machine.lease.LeaseWatch;
 import io.mycelium.machine.warden.ControlLine.Prepared;
 import io.mycelium.machine.warden.ControlLine.Step;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ final class WardenRestart {
   WardenRestart(Warden warden, WardenPlan plan) {
     this.warden = warden;
     this.plan = plan;
+    var _ = RestartOrder.mark(plan.fleet().root()).toFile().delete();
   }
 
   /** Whether the next warden is certain to start. */
@@ -80,6 +83,11 @@ final class WardenRestart {
     }
     ProcessMark next = plan.successor().arrange(order);
     begun = true;
+    try {
+      Files.write(RestartOrder.mark(plan.fleet().root()), new byte[0]);
+    } catch (IOException _) {
+      // A full disk must not stop a restart; the mark only chooses the words of other commands.
+    }
     Thread.ofPlatform().start(() -> stop(kept));
     return next;
   }

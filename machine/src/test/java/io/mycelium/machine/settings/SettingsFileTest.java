@@ -28,6 +28,15 @@ final class SettingsFileTest {
   }
 
   @Test
+  void parse_ofAFileNestedTooDeeply_namesIt() throws IOException {
+    Path file =
+        Files.writeString(temp.resolve("mycelium.conf"), "a:{".repeat(20_000) + "}".repeat(20_000));
+
+    assertThatThrownBy(() -> SettingsFile.parse(file))
+        .hasMessageStartingWith(file + " is nested too deeply");
+  }
+
+  @Test
   void parse_ofLatin1_refusesAValueButNotAComment() throws IOException {
     Path file = temp.resolve("mycelium.conf");
     Files.writeString(file, "# Zoë\na = 1\n", StandardCharsets.ISO_8859_1);
