@@ -9,6 +9,7 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.runtime.lifecycle.Attempts;
 import io.mycelium.runtime.lifecycle.ComponentState;
 import io.mycelium.runtime.lifecycle.InstanceId;
@@ -30,7 +31,10 @@ public final class RecordedViews {
             node.term(),
             node.standing(),
             node.memberUid() == FleetState.WORKER_UID);
-    return NodeFactsView.of(line, state, null, true, NodeFactsView.Source.LOG);
+    Resource shown = NodeFactsView.of(line, state, null, true, NodeFactsView.Source.LOG);
+    return state.stopped().contains(node.incarnation()) && !shown.text("state").equals("lost")
+        ? shown.with(new NodeFacts.Stopped(true))
+        : shown;
   }
 
   /** An instance. */

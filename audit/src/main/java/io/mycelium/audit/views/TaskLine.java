@@ -79,17 +79,22 @@ public record TaskLine(
    *
    * @param nodes the last few nodes that had one, each once, the latest last
    * @param retriedMs the time of the last retry on request; 0 without one
+   * @param rounds the last few times that it was open before such a retry
    */
-  public record Earlier(List<String> nodes, long retriedMs) {
+  public record Earlier(List<String> nodes, long retriedMs, List<Round> rounds) {
     private static final int MAX_NODES = 16;
+    private static final int MAX_ROUNDS = 16;
 
     /** Most lines share this value, so that it takes no memory of its own. */
-    private static final Earlier NONE = new Earlier(List.of(), 0);
+    private static final Earlier NONE = new Earlier(List.of(), 0, List.of());
 
     private static Earlier read(SavedInput in) {
       List<String> nodes = new ArrayList<>();
       in.each(() -> nodes.add(in.sharedText()));
-      Earlier read = new Earlier(List.copyOf(nodes), in.number());
+      long retriedMs = in.number();
+      List<Round> rounds = new ArrayList<>();
+      in.each(() -> rounds.add(new Round(in.number(), in.number(), in.sharedText())));
+      Earlier read = new Earlier(List.copyOf(nodes), retriedMs, List.copyOf(rounds));
       return read.equals(NONE) ? NONE : read;
     }
 
@@ -101,8 +106,23 @@ public record TaskLine(
       all.remove(node);
       all.add(node);
       int excess = Math.max(0, all.size() - MAX_NODES);
-      return new Earlier(List.copyOf(all.subList(excess, all.size())), retriedMs);
+      return new Earlier(List.copyOf(all.subList(excess, all.size())), retriedMs, rounds);
     }
+
+    private Earlier retried(Round last, long timeMs) {
+      List<Round> all =
+          new ArrayList<>(rounds.subList(rounds.size() < MAX_ROUNDS ? 0 : 1, rounds.size()));
+      all.add(last);
+      return new Earlier(nodes, timeMs, List.copyOf(all));
+    }
+  }
+
+  /** The time from a submission or a retry until the task has reached a state. */
+  public record Round(long fromMs, long toMs, String state) {}
+
+  /** The time since its submission or its last retry. */
+  public Round round() {
+    return new Round(Math.max(submission.timeMs(), earlier.retriedMs()), changedMs, state);
   }
 
   /** A summary without a code or earlier attempts. */
@@ -134,6 +154,9 @@ public record TaskLine(
     out.sharedText(state).number(attempt).sharedText(node).sharedText(reason).sharedText(code);
     out.number(changedMs - submission.timeMs());
     out.each(earlier.nodes(), out::sharedText).number(earlier.retriedMs());
+    out.each(
+        earlier.rounds(),
+        round -> out.number(round.fromMs()).number(round.toMs()).sharedText(round.state()));
   }
 
   /** Replays a task from its own events, up to and including the sequence number {@code upTo}. */
@@ -211,7 +234,7 @@ public record TaskLine(
               timeMs,
               earlier.leaving(node));
       case TaskEvent.Retried retried ->
-          waiting(retried.attempt(), "", timeMs, new Earlier(earlier.nodes(), timeMs));
+          waiting(retried.attempt(), "", timeMs, earlier.retried(round(), timeMs));
       case TaskEvent.AttemptLost lost -> waiting(lost.attempt(), lost.reason(), timeMs, earlier);
       case TaskEvent.AttemptFailed failed ->
           waiting(failed.attempt(), failed.reason(), timeMs, earlier);

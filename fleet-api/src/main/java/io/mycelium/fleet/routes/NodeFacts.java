@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The facts of a node. */
 public sealed interface NodeFacts extends ApiRecord {
+  /** In a view of the past, a node that had stopped on purpose and was not yet lost. */
+  record Stopped(boolean stopped) implements NodeFacts {}
+
   /** The facts that every node has. */
   record Summary(
       String node,

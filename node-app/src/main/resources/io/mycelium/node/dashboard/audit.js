@@ -56,7 +56,8 @@ function slider(period, at) {
 }
 
 function fleetThen(past, at) {
-  const [nodes, instances] = [past.nodes, past.instances].map((items) => factsOf({ items }));
+  const nodes = factsOf({ items: past.nodes }).map((node) => (node.stopped ? { ...node, state: 'stopped' } : node));
+  const instances = factsOf({ items: past.instances }).filter((instance) => !nodes.some((node) => node.stopped && node.node === instance.node));
   const loaded = instances.filter(isLoaded);
   const tasks = (...states) => count(sum(states, (state) => past['task-counts'][state] ?? 0));
   const inState = (state) => nodes.filter((node) => node.state === state).length;
@@ -66,12 +67,13 @@ function fleetThen(past, at) {
   const by = (fact) => releases.filter((release) => Date.parse(release[fact]) <= Date.parse(at)).length;
   return [
     el('.tiles',
-      tile('Nodes up', `${inState('up')} of ${nodes.length}`, `${inState('drained')} drained, ${inState('lost')} lost`),
+      tile('Nodes up', `${inState('up')} of ${nodes.length}`, `${inState('drained')} drained, ${inState('stopped')} stopped, ${inState('lost')} lost`),
       tile('Tasks running', tasks('running', 'cancelling'), `${tasks('submitted', 'placed')} waiting, ${tasks('failed')} failed`),
       tile('Instances loaded', count(loaded.length), plural(sum(loaded, (is) => is.leases), 'lease')),
       tile('Releases', count(by('time')), `${by('withdrawn-time')} withdrawn`)),
     nodes.length ? zones(nodes, instances, { at }) : empty('No node had joined yet'),
     section('Tasks', taskFilters(isFiltered ? undefined : past['task-counts']), taskPage(past.tasks, at)),
+    el('p.note', 'A node that has crashed counts as up until its loss is recorded.'),
     notes(past.notes),
   ];
 }

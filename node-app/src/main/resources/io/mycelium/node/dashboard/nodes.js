@@ -20,7 +20,7 @@ export const liveSlots = (instance) => instance.slots.filter((slot) => slot.stat
 export const isLoaded = (instance) => liveSlots(instance).length > 0;
 
 /** Whether the figures of a node are current. */
-export const answers = (node) => !['lost', 'unreachable'].includes(node.state);
+export const answers = (node) => !['lost', 'unreachable', 'stopped'].includes(node.state);
 
 export const isCached = (instance) => instance.bundles.some((bundle) => bundle.state === 'cached');
 

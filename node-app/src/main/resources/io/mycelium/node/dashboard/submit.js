@@ -51,7 +51,7 @@ async function submit(form, chosen) {
   await post('/v1/tasks', { id, component, operation, node, input, files });
   proposedId = newId();
   location.hash = path`#/tasks/${id}`;
-  const notes = existed ? ['For a new run, give another id.'] : warnings;
+  const notes = existed ? ['For a new run, give another id.'] : warnings.map((warning) => `${warning}.`);
   tell(notes.length > 0 ? 'warn' : 'good', [`Task ${id} ${existed ? 'exists already, so nothing new was started' : 'is submitted'}.`, ...notes].join(' '));
 }
 

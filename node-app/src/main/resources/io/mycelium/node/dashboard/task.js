@@ -60,7 +60,7 @@ function timeline(attempts) {
       attempt.usage && el('p.note', figures(attempt.usage).map((figure) => figure.join(' ')).join(', ')));
   }),
   el('.axis', el('span', localTime(from)),
-    el('span.legend', [['plain', 'waiting'], ['warn', 'fetching, loading or paused'], ['busy', 'running'], ['bad', 'failed or lost']]
+    el('span.legend', [['plain', 'waiting'], ['warn', 'fetching, loading or paused'], ['busy', 'running'], ['good', 'succeeded'], ['bad', 'failed or lost']]
       .map(([kind, label]) => [el('span.dot', { class: kind }), label])),
     el('span', `+${duration(span)}`)));
 }

@@ -39,6 +39,8 @@ final class InputRoute {
             : body.arguments().stream()
                 .map(OperationArguments::warning)
                 .flatMap(Optional::stream)
+                // No shell reads these arguments.
+                .map(warning -> warning.replaceFirst(":='(\".*\")'", ":=$1"))
                 .toList();
     return new Input(OperationArguments.input(declared, body.arguments()), warnings);
   }

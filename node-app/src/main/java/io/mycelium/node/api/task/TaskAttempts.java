@@ -17,8 +17,10 @@ import io.mycelium.fleet.routes.ViewsApi.AttemptPause;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.runtime.AttemptUsage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -84,6 +86,11 @@ public final class TaskAttempts {
   /** The pauses of the latest attempt. */
   private final List<AttemptPause> pauses = new ArrayList<>();
 
+  private Duration pausedFor = Duration.ZERO;
+
+  /** The last time at which its program is known to have run. */
+  private Instant lastRunning = Instant.EPOCH;
+
   private @Nullable NodeId placedOn;
   private Instant waitsSince = Instant.EPOCH;
   private @Nullable Run run;
@@ -129,6 +136,7 @@ public final class TaskAttempts {
         run = new Run(time, null, null);
         attempts.computeIfPresent(latest, (_, open) -> open.started(time));
       }
+      case TaskEvent.Adoptable adoptable -> lastRunning = adoptable.at();
       case TaskEvent.Paused pause -> {
         if (!isPaused()) {
           addPause(new AttemptPause(pause.at(), null));
@@ -136,7 +144,11 @@ public final class TaskAttempts {
       }
       case TaskEvent.Adopted adopted -> {
         if (isPaused()) {
-          addPause(new AttemptPause(pauses.removeLast().from(), adopted.at()));
+          Instant recorded = pauses.removeLast().from();
+          Instant from = Collections.min(List.of(recorded, pausedSince(adopted)));
+          pausedFor = pausedFor.plus(Duration.between(from, adopted.at()));
+          lastRunning = adopted.at();
+          addPause(new AttemptPause(from, adopted.at()));
         }
       }
       case TaskEvent.AttemptLost lost -> endAttempt(time, "lost", lost.reason());
@@ -158,6 +170,13 @@ public final class TaskAttempts {
     }
   }
 
+  /** A fleet of one node records a pause only at its end, but the node has measured the rest. */
+  private Instant pausedSince(TaskEvent.Adopted adopted) {
+    return run == null
+        ? adopted.at()
+        : Collections.max(List.of(lastRunning, run.started().plus(pausedFor).plus(adopted.ran())));
+  }
+
   private boolean isPaused() {
     return !pauses.isEmpty() && pauses.getLast().to() == null;
   }
@@ -175,6 +194,7 @@ public final class TaskAttempts {
     endAttempt(time, "moved", "");
     latest = placed.attempt();
     pauses.clear();
+    pausedFor = Duration.ZERO;
     placedOn = placed.node();
     AttemptFacts facts = new AttemptFacts.Placed(latest, placed.node().value(), waitsSince, time);
     Resource shown = Resource.of(Long.toString(latest), facts);

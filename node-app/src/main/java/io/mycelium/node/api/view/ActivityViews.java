@@ -9,6 +9,7 @@ import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongToIntFunction;
@@ -53,13 +54,20 @@ public final class ActivityViews {
     long[] failed = new long[STEPS];
     long[] open = new long[STEPS + 1];
     for (TaskLine task : tasks) {
-      if (!task.hasEnded() || task.changedMs() >= from.toEpochMilli()) {
-        int last = task.hasEnded() ? stepOf.applyAsInt(task.changedMs()) : STEPS - 1;
-        succeeded[last] += task.state().equals("succeeded") ? 1 : 0;
-        failed[last] += task.state().equals("failed") ? 1 : 0;
-        long openedMs = Math.max(task.submission().timeMs(), task.earlier().retriedMs());
-        open[stepOf.applyAsInt(openedMs)]++;
-        open[last + 1]--;
+      List<TaskLine.Round> rounds = new ArrayList<>(task.earlier().rounds());
+      if (task.hasEnded()) {
+        rounds.add(task.round());
+      } else {
+        open[stepOf.applyAsInt(task.round().fromMs())]++;
+      }
+      for (TaskLine.Round round : rounds) {
+        if (round.toMs() >= from.toEpochMilli()) {
+          int last = stepOf.applyAsInt(round.toMs());
+          succeeded[last] += round.state().equals("succeeded") ? 1 : 0;
+          failed[last] += round.state().equals("failed") ? 1 : 0;
+          open[stepOf.applyAsInt(round.fromMs())]++;
+          open[last + 1]--;
+        }
       }
     }
     Arrays.parallelPrefix(open, Long::sum);

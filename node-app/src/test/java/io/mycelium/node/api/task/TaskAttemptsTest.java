@@ -3,6 +3,7 @@ package io.mycelium.node.api.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.OfflineRun;
@@ -58,8 +59,19 @@ final class TaskAttemptsTest {
   }
 
   @Test
+  void pause_thatWasRecordedAtItsEnd_beginsWhenTheProgramStoppedRunning() {
+    Duration ran = Duration.ofSeconds(5);
+    add(placed(1, ONE), running(1), new TaskEvent.Paused(1, "away", ran, time(19), time(99), true));
+    add(new TaskEvent.Adopted(1, List.of(), ran, time(20)));
+
+    JsonNode attempt = Json.MAPPER.valueToTree(task.shown().getFirst().facts());
+    assertThat(Instant.parse(attempt.at("/pauses/0/from").asText()))
+        .isEqualTo(Instant.parse(attempt.path("running").asText()).plus(ran));
+  }
+
+  @Test
   void pauses_areShownWithTheirOwnAttempt() {
-    Duration ran = Duration.ofSeconds(1);
+    Duration ran = Duration.ofSeconds(10);
     add(placed(1, ONE), running(1), new TaskEvent.Paused(1, "away", ran, time(10), time(99), true));
     add(new TaskEvent.Adopted(1, List.of(), ran, time(20)));
     add(new TaskEvent.Paused(1, "away", ran, time(30), time(99), true));

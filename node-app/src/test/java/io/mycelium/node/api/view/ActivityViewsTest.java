@@ -11,15 +11,16 @@ import org.junit.jupiter.api.Test;
 
 final class ActivityViewsTest {
   @Test
-  void activity_ofARetriedTask_doesNotCountItAsOpenBeforeItsRetry() {
+  void activity_ofARetriedTask_keepsItsPast_andIsNotOpenInBetween() {
     var submission = new TaskLine.Submission("a", 1, 0, "run-component", List.of("red"), "run");
     TaskLine retried =
         new TaskLine(submission, "failed", 1, "", "", 1_000)
             .after(new TaskEvent.Retried(1, Cause.of("bob", "retry")), 58_000);
 
-    List<Long> open =
-        ActivityViews.activity(List.of(retried), Instant.EPOCH, Instant.ofEpochSecond(60)).open();
+    var activity =
+        ActivityViews.activity(List.of(retried), Instant.EPOCH, Instant.ofEpochSecond(60));
 
-    assertThat(open).endsWith(0L, 1L, 1L);
+    assertThat(activity.open()).startsWith(1L, 1L, 0L).endsWith(0L, 1L, 1L);
+    assertThat(activity.failed()).startsWith(0L, 1L, 0L);
   }
 }
