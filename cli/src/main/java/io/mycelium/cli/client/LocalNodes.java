@@ -6,6 +6,7 @@ import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenState;
 import java.io.File;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -30,7 +31,10 @@ public final class LocalNodes {
     String problem = node.problem();
     String why =
         node.isReady()
-            ? node.name() + (RestartOrder.isUnderWay(data) ? " is restarting" : " has died")
+            ? node.name()
+                + (RestartOrder.isUnderWay(data, InstantSource.system())
+                    ? " is restarting"
+                    : " has died")
             : "%s is %s%s"
                 .formatted(node.name(), node.phase(), problem.isEmpty() ? "" : ": " + problem);
     if (node.isHeld()) {
@@ -49,7 +53,7 @@ public final class LocalNodes {
 
   /** Why a directory has neither a warden nor a node, and what to do. */
   public static String absence(Path data) {
-    return (RestartOrder.isUnderWay(data)
+    return (RestartOrder.isUnderWay(data, InstantSource.system())
             ? "the fleet in %s is restarting; try again in a moment"
             : "no fleet runs in %1$s; start one with 'mycelium up --data %1$s'")
         .formatted(data);

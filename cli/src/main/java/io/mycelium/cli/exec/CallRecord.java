@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,13 @@ final class CallRecord implements AutoCloseable {
   /** The results of an older call may stem from other software, so its user must choose. */
   private static final Duration MAX_AGE = Duration.ofDays(1);
 
+  private final InstantSource clock;
   private @Nullable FileChannel channel;
   private Path file = Path.of("");
+
+  CallRecord(InstantSource clock) {
+    this.clock = clock;
+  }
 
   /**
    * The id for this work: that of an unfinished call if it may continue one, or else the given one.
@@ -52,7 +58,7 @@ final class CallRecord implements AutoCloseable {
       String earlier = new String(Channels.newInputStream(opened).readAllBytes(), UTF_8);
       if (mayContinue && !earlier.isEmpty()) {
         Instant begun = Files.getLastModifiedTime(path).toInstant();
-        if (begun.plus(MAX_AGE).isBefore(Instant.now())) {
+        if (begun.plus(MAX_AGE).isBefore(clock.instant())) {
           throw new RefusedException(
               "an equal call of %s was not finished; add '--id %s' to continue it, or '--id %s' to start anew"
                   .formatted(begun.truncatedTo(ChronoUnit.SECONDS), earlier, id));

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -104,7 +105,7 @@ public final class ExecCommand extends FleetCommand {
     all.forEach(each -> files.addAll(each.inputs().files().values()));
     OpenCommands open = new OpenCommands(connection);
     var session = new Execution.Session(this, connection, open, connection.upload(files), isLive);
-    try (CallRecord record = new CallRecord()) {
+    try (CallRecord record = new CallRecord(InstantSource.system())) {
       // The changes of a shared folder are not part of the work.
       boolean isRecorded = hasItems && !reuses && !options.shared;
       String call = isRecorded ? record.claim(work(all, session), name, id == null) : name;

@@ -40,6 +40,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,7 +170,7 @@ public final class StatusCommand extends FleetCommand {
                         || known.nodes().stream().anyMatch(WardenState.NodeState::isRunning));
     if (state.isEmpty()) {
       status.problem(
-          RestartOrder.isUnderWay(fleet.data())
+          RestartOrder.isUnderWay(fleet.data(), InstantSource.system())
               ? LocalNodes.absence(fleet.data())
               : "no fleet runs; start one with 'mycelium up --data %s'".formatted(fleet.data()));
     } else if (state.get().isRunning()) {

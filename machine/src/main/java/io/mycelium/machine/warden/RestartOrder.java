@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 
 /**
@@ -25,10 +26,10 @@ public record RestartOrder(String launcher, Map<String, String> variables, boole
   }
 
   /** Whether the nodes of a directory stop or are away because of an order. */
-  public static boolean isUnderWay(Path root) {
+  public static boolean isUnderWay(Path root, InstantSource clock) {
     return Instant.ofEpochMilli(mark(root).toFile().lastModified())
         .plus(MAX_GAP)
-        .isAfter(Instant.now());
+        .isAfter(clock.instant());
   }
 
   /** The output of the start of a detached warden's successor. */
