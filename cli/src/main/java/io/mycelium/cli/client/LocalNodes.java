@@ -54,6 +54,7 @@ public final class LocalNodes {
   /** Why a directory has neither a warden nor a node, and what to do. */
   public static String absence(Path data) {
     return (RestartOrder.isUnderWay(data, InstantSource.system())
+                || WardenClient.find(data).isPresent()
             ? "the fleet in %s is restarting; try again in a moment"
             : "no fleet runs in %1$s; start one with 'mycelium up --data %1$s'")
         .formatted(data);

@@ -129,7 +129,7 @@ final class EngineStatusCommand extends FleetCommand {
       if (others.isPresent()) {
         others
             .get()
-            .place(invocation.get().places(), inputs, records.submitted(task.id()))
+            .place(invocation.get().places(), inputs)
             .forEach(sentence -> note("mycelium: " + TerminalText.line(sentence)));
       }
     } else if (task.hasSucceeded() && !task.outputs().isEmpty()) {

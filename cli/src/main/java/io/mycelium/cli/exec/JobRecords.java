@@ -1,13 +1,13 @@
 package io.mycelium.cli.exec;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,6 +27,10 @@ record JobRecords(Path folder) {
     return new JobRecords(Path.of(FOLDER));
   }
 
+  static JobRecords in(Path workdir) {
+    return new JobRecords(workdir.resolve(FOLDER));
+  }
+
   private Path file(TaskId job, String kind) {
     return folder.resolve(job + "." + kind);
   }
@@ -43,9 +47,25 @@ record JobRecords(Path folder) {
         : Optional.empty();
   }
 
-  /** When an open job was submitted. */
-  FileTime submitted(TaskId job) throws IOException {
-    return Files.getLastModifiedTime(file(job, "json"));
+  /** Notes that a job has written this file without declaring it. */
+  void noteUndeclared(Path file) throws IOException {
+    Files.createDirectories(markOf(file).resolveSibling(""));
+    Files.writeString(markOf(file), stamp(file));
+  }
+
+  /** Whether a file is still as such a job has written it. */
+  boolean isUndeclared(Path file) throws IOException {
+    return Files.exists(markOf(file)) && Files.readString(markOf(file)).equals(stamp(file));
+  }
+
+  private Path markOf(Path file) {
+    return folder
+        .resolve("undeclared")
+        .resolve(Digest.of(file.toString().getBytes(StandardCharsets.UTF_8)).hex());
+  }
+
+  private static String stamp(Path file) throws IOException {
+    return Files.size(file) + " " + Files.getLastModifiedTime(file);
   }
 
   Optional<String> outcome(TaskId job) throws IOException {

@@ -24,6 +24,11 @@ record SnakemakeJob(String script, JsonNode properties) {
   private static final String PROPERTIES = "# properties = ";
   private static final Pattern PYTHON = Pattern.compile("(\\S+) -m snakemake ");
   private static final Pattern VARIABLE = Pattern.compile("(?:^|\\s)(\\w+)=");
+
+  /** A text as Python writes it. */
+  private static final Pattern QUOTED =
+      Pattern.compile("'(?:\\\\.|[^'\\\\])*+'|\"(?:\\\\.|[^\"\\\\])*+\"");
+
   private static final Pattern TRIGGERS = Pattern.compile("--rerun-triggers( '?[a-z][a-z-]*'?)+");
   private static final Pattern SNAKEFILE = Pattern.compile("--snakefile '([^']+)'");
 
@@ -44,7 +49,7 @@ record SnakemakeJob(String script, JsonNode properties) {
     String before = commands.substring(0, python.start());
     Optional<String> variable =
         VARIABLE
-            .matcher(before.replaceAll("'[^']*'", "''"))
+            .matcher(QUOTED.matcher(before).replaceAll("''"))
             .results()
             .map(found -> found.group(1))
             .filter(name -> !sent.contains(name))

@@ -134,6 +134,9 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
                 copies.resolve(Integer.toString(inputs.files().size())),
                 StandardCopyOption.REPLACE_EXISTING);
         inputs.files().put(places.name(file, Inputs.isExecutable(copy)), copy);
+      } else if (JobRecords.in(places.workdir()).isUndeclared(file)) {
+        // No rule can name it as an input, and the fleet has its content.
+        inputs.files().put(places.name(file, Inputs.isExecutable(file)), file);
       } else {
         unsent.add(facts.size() + " " + places.text(file));
       }

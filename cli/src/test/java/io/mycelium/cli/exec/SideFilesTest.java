@@ -2,21 +2,18 @@ package io.mycelium.cli.exec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SideFilesTest {
-  private static final FileTime SUBMITTED = FileTime.fromMillis(2_000);
-
   private final SideFiles files = new SideFiles(".mycelium-jobs/files-1234");
   private final Path work;
 
@@ -64,32 +61,65 @@ final class SideFilesTest {
   }
 
   @Test
-  void aFile_replacesOnlyWhatItsJobWasGiven() throws IOException {
-    var _ = write("table", "given");
-    var _ = write("edited", "edited meanwhile");
-    var _ = write("plot", "of another job");
-    returned("table", "edited", "plot", "new/index", ".ssh/config", "sub/.git/config");
+  void aJob_collectsNoKeyAndNoSecret(@TempDir Path secrets) throws Exception {
+    Files.writeString(secrets.resolve("login"), "{\n\nhunter2-hunter2\n");
+    String script =
+        "echo '-----BEGIN PRIVATE KEY-----' >key; echo x=hunter2-hunter2 >login; echo '{' | tee a.env >plain";
+    ProcessBuilder job = new ProcessBuilder("sh", "-c", files.collecting(script, List.of()));
+    job.environment().put("MYCELIUM_SECRETS", secrets.toString());
 
-    List<String> notes =
-        files.place(new Places(work), List.of(given("table"), given("edited")), SUBMITTED);
+    assertThat(job.directory(work.toFile()).start().waitFor()).isZero();
 
-    assertThat(List.of("table", "new/index", "edited.1234", "plot.1234"))
-        .allSatisfy(name -> assertThat(work.resolve(name)).hasContent("of the job"));
-    assertThat(work.resolve("edited")).hasContent("edited meanwhile");
-    assertThat(work.resolve("plot")).hasContent("of another job");
-    assertThat(work.toFile().list()).doesNotContain(".ssh", "sub");
-    assertThat(notes).hasSize(2).allMatch(note -> note.endsWith(".1234"));
+    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("plain");
   }
 
   @Test
-  void aFileThatWasNotSent_failsTheJob_andNothingChanges() throws IOException {
-    Files.setLastModifiedTime(write("large", "unsent"), FileTime.fromMillis(1_000));
-    returned("large", "new");
+  void aFile_replacesOnlyWhatItsJobWasGiven_andOtherwiseStaysInItsFolder(@TempDir Path elsewhere)
+      throws IOException {
+    Files.setPosixFilePermissions(
+        write("table", "given"), PosixFilePermissions.fromString("rw-------"));
+    Files.setPosixFilePermissions(
+        write("protected", "given"), PosixFilePermissions.fromString("r--r--r--"));
+    var _ = write("edited", "edited meanwhile");
+    var _ = write("unsent", "of the user");
+    Files.createSymbolicLink(work.resolve("link"), elsewhere);
+    List<String> held = List.of("edited", "link/index", "protected", "unsent");
+    returned(held.toArray(String[]::new));
+    returned("table", "new/index", ".ssh/config", "sub/.git/config");
+    var _ = write(files.folder() + "/deleted", "given");
 
-    assertThatThrownBy(() -> files.place(new Places(work), List.of(), SUBMITTED))
-        .hasMessageContaining("has written large, which was not sent");
+    List<String> notes =
+        files.place(
+            new Places(work),
+            List.of(given("table"), given("edited"), given("protected"), given("deleted")));
 
-    assertThat(work.resolve("large")).hasContent("unsent");
-    assertThat(work.resolve("new")).doesNotExist();
+    assertThat(work.resolve("table")).hasContent("of the job");
+    assertThat(Files.getPosixFilePermissions(work.resolve("table"))).hasSize(2);
+    assertThat(work.resolve("new/index")).hasContent("of the job");
+    assertThat(work.resolve("edited")).hasContent("edited meanwhile");
+    assertThat(work.resolve("protected")).hasContent("given");
+    assertThat(work.resolve("unsent")).hasContent("of the user");
+    assertThat(elsewhere).isEmptyDirectory();
+    assertThat(work.toFile().list()).doesNotContain(".ssh", "sub", "deleted");
+    assertThat(notes)
+        .zipSatisfy(
+            held, (note, name) -> assertThat(note).contains(name + " is in " + files.folder()));
+    assertThat(held)
+        .allSatisfy(
+            name ->
+                assertThat(work.resolve(files.folder()).resolve(name)).hasContent("of the job"));
+  }
+
+  @Test
+  void aLargeFile_goesToLaterJobs_untilSomebodyElseWritesIt(@TempDir Path copies)
+      throws IOException {
+    var _ = write(files.folder() + "/index", "x".repeat(2 << 20));
+    assertThat(files.place(new Places(work), List.of())).isEmpty();
+
+    assertThat(WorkflowFiles.of(new Places(work), _ -> false, copies).files())
+        .containsOnlyKeys("work/index");
+    var _ = write("index", "y".repeat(3 << 20));
+    assertThat(WorkflowFiles.of(new Places(work), _ -> false, copies).files())
+        .containsOnlyKeys("unsent");
   }
 }

@@ -31,7 +31,12 @@ final class SnakemakeJobTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"KEY='hunter2' ", "export ALLOWED='1' KEY='hunter2' && "})
+  @ValueSource(
+      strings = {
+        "KEY='hunter2' ",
+        "export ALLOWED='1' KEY='hunter2' && ",
+        "ALLOWED=\"it's\" KEY='hunter2' "
+      })
   void variables_areRefused_withoutTheirValues(String declaration) {
     assertThatThrownBy(() -> job("", declaration))
         .hasMessageContaining("KEY")

@@ -20,7 +20,7 @@ public record RestartOrder(String launcher, Map<String, String> variables, boole
 
   private static final Duration MAX_GAP = Duration.ofMinutes(2);
 
-  /** Exists from the order until the next warden starts. */
+  /** Exists from the order until the next warden can be found. */
   static Path mark(Path root) {
     return root.resolve("restarting");
   }

@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -168,6 +169,7 @@ public final class WardenProgram {
               new Successor(fleet.root(), settings.detached()));
       DeathRelay relay = new DeathRelay(fleet);
       WardenKey key = WardenKey.open(fleet.root());
+      AtomicBoolean isFirstState = new AtomicBoolean(true);
       Warden warden =
           new Warden(
               plan,
@@ -176,6 +178,9 @@ public final class WardenProgram {
               key,
               state -> {
                 PrivateFiles.write(WardenState.file(fleet.root()), state);
+                if (isFirstState.getAndSet(false)) {
+                  var _ = RestartOrder.mark(fleet.root()).toFile().delete();
+                }
                 changes.accept(state);
               });
       // Any orderly end of this process ends its nodes first, and then the journal.

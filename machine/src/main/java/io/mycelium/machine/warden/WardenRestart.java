@@ -38,7 +38,6 @@ final class WardenRestart {
   WardenRestart(Warden warden, WardenPlan plan) {
     this.warden = warden;
     this.plan = plan;
-    var _ = RestartOrder.mark(plan.fleet().root()).toFile().delete();
   }
 
   /** Whether the next warden is certain to start. */
