@@ -110,6 +110,10 @@ final class DashboardWorkEndToEnd {
     browser.await(".result", "Hello Ada");
     submit("greet", "name=Ada", "hello");
     browser.await(".toast", "exists already", "another id");
+    submit("greet", "v=3.10", "version");
+    browser.await(".toast", "or v:=\"3.10\" for a string");
+    submit("greet", "n=1\nN=2", "shared");
+    browser.await(".toast", "write the input as JSON");
     submit("greet", "name Ada", "typo");
     browser.await(".toast", "neither lines such as name=Ada nor JSON");
     show("tasks", "h1", "Tasks");

@@ -88,6 +88,7 @@ export function isoMs(text) {
 export const named = (text, other = shortId) =>
   text.replace(/(\b[Nn]ode (?:peer:)?)?\b([0-9a-f]{64})\b/g, (_, prefix, id) =>
     nodeNames.get(id) ?? (prefix ?? '') + other(id))
+    .replace(/(?<=placed on )[0-9a-f]{12}\b/g, (start) => [...nodeNames].find(([id]) => id.startsWith(start))?.[1] ?? start)
     .replace(/(?<=\bbackoff (?:of )?)PT[\dHM.]*[HMS]/g, (iso) => duration(isoMs(iso)));
 
 /** The first line of a reason, without the code or the class of an exception that has a message. */

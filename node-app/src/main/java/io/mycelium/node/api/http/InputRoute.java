@@ -1,6 +1,7 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.OperationArguments;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -42,6 +43,14 @@ final class InputRoute {
                 // No shell reads these arguments.
                 .map(warning -> warning.replaceFirst(":='(\".*\")'", ":=$1"))
                 .toList();
-    return new Input(OperationArguments.input(declared, body.arguments()), warnings);
+    byte[] input = OperationArguments.input(declared, body.arguments());
+    List<String> conflicts = FieldVariables.ofInput(input).conflicts();
+    if (!conflicts.isEmpty()) {
+      throw new ApiException(
+          ApiError.INVALID,
+          conflicts.getFirst()
+              + ", or write the input as JSON if the operation does not read that variable");
+    }
+    return new Input(input, warnings);
   }
 }

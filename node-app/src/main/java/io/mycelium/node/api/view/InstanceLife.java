@@ -2,6 +2,8 @@ package io.mycelium.node.api.view;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.routes.ViewsApi.LeaseCount;
 import io.mycelium.fleet.routes.ViewsApi.Life;
@@ -13,12 +15,15 @@ import io.mycelium.runtime.lifecycle.ComponentEvent;
 import io.mycelium.runtime.lifecycle.InstanceId;
 import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The stages and the leases of a component on one node, folded from its last events. */
@@ -40,19 +45,31 @@ final class InstanceLife {
   private final List<LeaseCount> counts = new ArrayList<>();
 
   static Life read(JournalReader journal, InstanceId instance) {
-    String entity = ComponentActor.KEY.name() + "|" + instance;
-    List<StoredRow> rows =
-        EntityClient.reading(
-            () -> {
-              long last = journal.last(entity).map(StoredRow::sequenceNr).orElse(1L);
-              return journal.events(entity, Math.max(1, last - MAX_EVENTS + 1), last, MAX_EVENTS);
-            });
+    List<StoredRow> rows = lastEvents(journal, ComponentActor.KEY.name() + "|" + instance);
     InstanceLife life = new InstanceLife();
+    Deque<Instant> stops =
+        lastEvents(journal, NodeActor.KEY.name() + "|" + instance.node().value()).stream()
+            .map(StoredRow::envelope)
+            .filter(each -> NodeActor.EVENTS.decode(each.payload()) instanceof NodeEvent.Stopping)
+            .map(each -> each.time().wall())
+            .collect(Collectors.toCollection(ArrayDeque::new));
     for (StoredRow row : rows) {
       Envelope envelope = row.envelope();
+      while (!stops.isEmpty() && stops.getFirst().isBefore(envelope.time().wall())) {
+        life.endSlots(stops.removeFirst());
+      }
       life.add(ComponentActor.EVENTS.decode(envelope.payload()), envelope.time().wall());
     }
+    stops.forEach(life::endSlots);
     return life.shown(!rows.isEmpty() && rows.getFirst().sequenceNr() > 1);
+  }
+
+  private static List<StoredRow> lastEvents(JournalReader journal, String entity) {
+    return EntityClient.reading(
+        () -> {
+          long last = journal.last(entity).map(StoredRow::sequenceNr).orElse(1L);
+          return journal.events(entity, Math.max(1, last - MAX_EVENTS + 1), last, MAX_EVENTS);
+        });
   }
 
   Life shown(boolean isCut) {
@@ -105,14 +122,18 @@ final class InstanceLife {
       case ComponentEvent.SlotLost is -> end(new Subject.Slot(is.generation()), time);
       case ComponentEvent.SlotDied is -> end(new Subject.Slot(is.generation()), time);
       case ComponentEvent.Incarnated _, ComponentEvent.NodeLost _ -> {
-        open.keySet().stream()
-            .filter(Subject.Slot.class::isInstance)
-            .toList()
-            .forEach(slot -> end(slot, time));
+        endSlots(time);
         leases.clear();
       }
       default -> {}
     }
+  }
+
+  private void endSlots(Instant time) {
+    open.keySet().stream()
+        .filter(Subject.Slot.class::isInstance)
+        .toList()
+        .forEach(slot -> end(slot, time));
   }
 
   private void count(ComponentEvent event) {

@@ -9,12 +9,14 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.api.ComponentId;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.WrittenLog;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.runtime.lifecycle.ComponentEvent;
+import io.mycelium.runtime.lifecycle.InstanceId;
 import io.mycelium.runtime.lifecycle.Lease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +160,30 @@ final class TimelineTest {
 
     assertThat(Files.readString(saved, StandardCharsets.ISO_8859_1))
         .doesNotContain(NODE + "/counter");
+  }
+
+  @Test
+  void aNodeThatHasStopped_isShownSo_andHasNothingLoaded() {
+    WrittenLog stopped = new WrittenLog();
+    stopped.download("counter", "t1");
+    stopped.load("counter", "t1");
+    stopped.at(10);
+    stopped.node(new NodeEvent.Stopping(1));
+
+    Function<Integer, JsonNode> nodeAt =
+        at ->
+            Json.MAPPER
+                .valueToTree(stopped.ask(new AuditQuery.At(second(at), AuditQuery.KINDS, "")))
+                .at("/nodes/0/facts");
+
+    assertThat(nodeAt.apply(9).has("stopped")).isFalse();
+    assertThat(nodeAt.apply(10).path("stopped").asBoolean()).isTrue();
+    assertThat(
+            InstanceLife.read(stopped, new InstanceId(NODE, new ComponentId("counter"))).stages())
+        .filteredOn(stage -> stage.stage().equals("loaded"))
+        .singleElement()
+        .extracting(stage -> stage.to())
+        .isEqualTo(second(10));
   }
 
   private static ListQuery search(String cursor) {
