@@ -170,12 +170,15 @@ final class HeaderSearch {
 
   /** Describes the line that comes closest to a header. */
   private IllegalArgumentException notFound(List<Part> among) {
+    record Rated(Line line, int missing, int filled) {}
     Line closest =
         among.stream()
             .flatMap(part -> part.lines().stream())
-            .min(
-                Comparator.<Line>comparingInt(line -> line.missing(layout.columns()).size())
-                    .thenComparingInt(line -> -line.filled().size()))
+            .map(
+                line ->
+                    new Rated(line, line.missing(layout.columns()).size(), line.filled().size()))
+            .min(Comparator.comparingInt(Rated::missing).thenComparingInt(each -> -each.filled()))
+            .map(Rated::line)
             .orElse(null);
     if (!failures.isEmpty() && (closest == null || closest.filled().size() == 1)) {
       return failures.values().iterator().next();
