@@ -17,26 +17,11 @@ final class ItemPaceTest {
   }
 
   @Test
-  void shortItems_areQuick_forFiveSeconds() {
+  void shortItems_areQuick_forASecond() {
     ItemPace pace = after(99, Work.MAX_TIME_LIMIT, 99);
 
-    assertThat(pace.isQuick(10_000)).isTrue();
-    assertThat(pace.isQuick(10_001)).isFalse();
-  }
-
-  private static boolean isQuickAtOneASecond(int oneLongIn) {
-    ItemPace pace = new ItemPace();
-    for (int item = 1; item <= 24; item++) {
-      long ranMs = item % oneLongIn == 0 ? 900 : 30;
-      pace.saw(Jobs.ended(new TaskId("t" + item), Work.MAX_TIME_LIMIT, ranMs), item * 1_000L);
-    }
-    return pace.isQuick(24_000);
-  }
-
-  @Test
-  void itemsOfASlowFleet_areQuick_ifThreeQuartersAreShort() {
-    assertThat(isQuickAtOneASecond(4)).isTrue();
-    assertThat(isQuickAtOneASecond(3)).isFalse();
+    assertThat(pace.isQuick(6_000)).isTrue();
+    assertThat(pace.isQuick(6_001)).isFalse();
   }
 
   @Test
