@@ -65,7 +65,8 @@ public final class TaskView {
     Instant retried = earlier.retriedMs() == 0 ? null : Instant.ofEpochMilli(earlier.retriedMs());
     List<String> nodes = earlier.nodes().isEmpty() ? null : earlier.nodes();
     return submitted(
-        task.with(new TaskStatusFacts.Listed(submission.operation(), ended, retried, nodes)),
+        task.with(new TaskStatusFacts.Listed(submission.operation(), ended))
+            .with(new TaskStatusFacts.Earlier(retried, nodes)),
         submission.components().getFirst(),
         Instant.ofEpochMilli(submission.timeMs()));
   }

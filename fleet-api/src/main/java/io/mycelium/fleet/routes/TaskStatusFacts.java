@@ -92,8 +92,11 @@ public sealed interface TaskStatusFacts extends ApiRecord {
 
   /** The further facts of a task in a list. */
   record Listed(
-      String operation,
-      @Field("When it ended; left out while it is open") @Nullable Instant ended,
+      String operation, @Field("When it ended; left out while it is open") @Nullable Instant ended)
+      implements TaskStatusFacts {}
+
+  /** The earlier attempts of a task in a list. */
+  record Earlier(
       @Field("When it was last retried on request") @Nullable Instant retried,
       @Field("The last 16 nodes that had an earlier attempt") @Nullable List<String> earlierNodes)
       implements TaskStatusFacts {}
