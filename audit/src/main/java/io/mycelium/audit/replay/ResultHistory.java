@@ -59,6 +59,9 @@ final class ResultHistory implements Lineage.Observer {
   /** The first name of each subject and input, by digest. */
   private final Map<String, String> needed = new HashMap<>();
 
+  /** The first name of each input, by digest. A subject may have the same content. */
+  private final Map<String, String> inputNames = new HashMap<>();
+
   private final Map<String, Provenance.Given> given = new TreeMap<>();
 
   /** The distinct work that has made the asked file. */
@@ -259,6 +262,7 @@ final class ResultHistory implements Lineage.Observer {
     Provenance.Execution execution = step.execution();
     boolean erased = execution.erasable() && erasures.getOrDefault(task.id, 0L) > task.submitted;
     List<TaskFile> inputs = erased ? List.of() : step.inputs(lists);
+    inputs.forEach(file -> inputNames.putIfAbsent(file.digest().hex(), file.name()));
     if (erased) {
       gap(id + " was erased");
     } else if (Stream.concat(inputs.stream(), step.outputs(lists).stream())
@@ -310,7 +314,7 @@ final class ResultHistory implements Lineage.Observer {
   @Override
   public boolean give(String who, TaskFile file) {
     String digest = file.digest().hex();
-    String name = needed.get(digest);
+    String name = inputNames.getOrDefault(digest, needed.get(digest));
     if (name != null) {
       given.putIfAbsent(digest, new Provenance.Given(name, digest, who));
     }

@@ -61,6 +61,18 @@ final class ResultHistoryTest extends ProvenanceFixture {
   }
 
   @Test
+  void given_whenTheOutputEqualsTheInput_hasTheNameOfTheInput() {
+    TaskFile copy = TaskFile.of("copy", BOOK.content());
+    log.plain("optimize", List.of(BOOK), List.of(copy));
+
+    for (Provenance history : List.of(ofTask("optimize"), ofFile(copy))) {
+      assertThat(history.subjects()).contains(RecordedStep.named(copy));
+      assertThat(history.given()).extracting(Provenance.Given::name).containsExactly("book");
+      assertThat(check(history)).isZero();
+    }
+  }
+
+  @Test
   void run_thatReusedSteps_hasThemWithTheirStarter_andAnItemHasNoOther() {
     pipeline(false);
     log.submit("r2", ADA, body("run", List.of(BOOK), Scheduling.NONE));
