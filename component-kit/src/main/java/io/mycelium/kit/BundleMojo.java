@@ -144,7 +144,7 @@ public final class BundleMojo extends AbstractMojo {
 
   /**
    * The component's permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates},
-   * {@code kubernetes}.
+   * {@code kubernetes}, {@code run-steps}.
    */
   @Parameter List<String> permissions = new ArrayList<>();
 
