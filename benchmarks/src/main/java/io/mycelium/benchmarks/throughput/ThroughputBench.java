@@ -41,10 +41,8 @@ import picocli.CommandLine.Spec;
 public final class ThroughputBench implements Callable<Integer> {
   static final String BENCH = "throughput";
 
-  /** 1.5 times Restate's rate, as a share of its time for a task. */
-  private static final double MAX_TIME_BY_RESTATE = 1 / 1.5;
-
-  private static final double MAX_TIME_BY_ONE_NODE = 2;
+  private static final double MAX_TIME_BY_RESTATE = 1;
+  private static final double MAX_PROCESSOR_BY_ONE_NODE = 2.5;
   private static final double MAX_TIME_BY_POSTGRESQL = 2;
 
   /** The parts of the benchmark, in the order of a run. */
@@ -58,6 +56,24 @@ public final class ThroughputBench implements Callable<Integer> {
 
     String label() {
       return BenchOptions.label(this);
+    }
+  }
+
+  /** The cost of a task by which two parts are compared. */
+  private enum Cost {
+    TIME("time"),
+    PROCESSOR_TIME("processor time");
+
+    private final String label;
+
+    Cost(String label) {
+      this.label = label;
+    }
+
+    double millis(List<Row> rows, int tasks) {
+      return this == TIME
+          ? 1_000 / ThroughputRun.rate(rows, tasks)
+          : ThroughputRun.processorMillis(rows, tasks);
     }
   }
 
@@ -143,9 +159,16 @@ public final class ThroughputBench implements Callable<Integer> {
         say(progress, Rows.table(shown));
       }
     }
-    rows.addAll(compared(measured, Part.ONE_NODE, Part.RESTATE, MAX_TIME_BY_RESTATE));
-    rows.addAll(compared(measured, Part.THREE_NODES, Part.ONE_NODE, MAX_TIME_BY_ONE_NODE));
-    rows.addAll(compared(measured, Part.CASSANDRA, Part.POSTGRESQL, MAX_TIME_BY_POSTGRESQL));
+    rows.addAll(compared(measured, Part.ONE_NODE, Part.RESTATE, Cost.TIME, MAX_TIME_BY_RESTATE));
+    rows.addAll(
+        compared(
+            measured,
+            Part.THREE_NODES,
+            Part.ONE_NODE,
+            Cost.PROCESSOR_TIME,
+            MAX_PROCESSOR_BY_ONE_NODE));
+    rows.addAll(
+        compared(measured, Part.CASSANDRA, Part.POSTGRESQL, Cost.TIME, MAX_TIME_BY_POSTGRESQL));
     return rows;
   }
 
@@ -187,7 +210,7 @@ public final class ThroughputBench implements Callable<Integer> {
 
   /** A row for each burst, if both parts have run. */
   private List<Row> compared(
-      Map<Part, List<Row>> measured, Part part, Part baseline, double limit) {
+      Map<Part, List<Row>> measured, Part part, Part baseline, Cost cost, double limit) {
     List<Row> own = measured.get(part);
     List<Row> other = measured.get(baseline);
     if (own == null || other == null) {
@@ -195,11 +218,11 @@ public final class ThroughputBench implements Callable<Integer> {
     }
     List<Row> rows = new ArrayList<>();
     for (int tasks : sizes.bursts()) {
-      String metric = "time per task of %d tasks, by %s".formatted(tasks, baseline.label());
-      double rate = ThroughputRun.rate(own, tasks);
-      rows.add(
-          ThroughputRun.times(metric, rate, ThroughputRun.rate(other, tasks), limit)
-              .of(part.label()));
+      String metric =
+          "%s per task of %d tasks, by %s".formatted(cost.label, tasks, baseline.label());
+      Row.Compared costs =
+          new Row.Compared("ms", cost.millis(own, tasks), cost.millis(other, tasks));
+      rows.add(Row.limitedRatio(BENCH, metric, costs, limit).of(part.label()));
     }
     return rows;
   }

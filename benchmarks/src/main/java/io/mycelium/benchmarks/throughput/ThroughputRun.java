@@ -66,8 +66,21 @@ final class ThroughputRun {
 
   /** The tasks a second that {@link #rows} has found for the burst of this size. */
   static double rate(List<Row> rows, int tasks) {
+    return value(rows, finished(tasks));
+  }
+
+  /** The processor time that {@link #rows} has found for each task of that burst. */
+  static double processorMillis(List<Row> rows, int tasks) {
+    return value(rows, "processor time " + each(tasks));
+  }
+
+  private static String each(int tasks) {
+    return "for each of %d tasks".formatted(tasks);
+  }
+
+  private static double value(List<Row> rows, String metric) {
     return rows.stream()
-        .filter(row -> row.metric().equals(finished(tasks)))
+        .filter(row -> row.metric().equals(metric))
         .findFirst()
         .orElseThrow()
         .value();
@@ -157,7 +170,7 @@ final class ThroughputRun {
     if (rounds > 1) {
       rows.addAll(Row.spread(BENCH, finished(tasks), "1/s", rate));
     }
-    costs(used, "for each of %d tasks".formatted(tasks), (double) tasks * rounds);
+    costs(used, each(tasks), (double) tasks * rounds);
     return rate.median();
   }
 

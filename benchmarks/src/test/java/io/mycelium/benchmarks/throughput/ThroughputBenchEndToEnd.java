@@ -40,8 +40,8 @@ final class ThroughputBenchEndToEnd {
             "one-node: memory 1 s after the load, by that before it",
             "one-node: time per task of 30 tasks, by a command",
             "one-node: time per task of 300 tasks, by a command",
-            "three-nodes: time per task of 30 tasks, by one-node",
-            "three-nodes: time per task of 300 tasks, by one-node");
+            "three-nodes: processor time per task of 30 tasks, by one-node",
+            "three-nodes: processor time per task of 300 tasks, by one-node");
     assertThat(rows)
         .extracting(Row::metric)
         .contains(
