@@ -13,6 +13,7 @@ import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,9 +128,10 @@ final class EngineStatusCommand extends FleetCommand {
       Set<NamedFile> inputs = connection.bringBack(task, invocation.get());
       Optional<SideFiles> others = SideFiles.of(invocation.get());
       if (others.isPresent()) {
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
         others
             .get()
-            .place(invocation.get().places(), inputs)
+            .place(invocation.get().places(), inputs, Path.of(home))
             .forEach(sentence -> note("mycelium: " + TerminalText.line(sentence)));
       }
     } else if (task.hasSucceeded() && !task.outputs().isEmpty()) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +25,23 @@ import org.jspecify.annotations.Nullable;
  * Brings back the files that a Snakemake job writes without declaring them, such as an index or a
  * benchmark. The job links them into a folder of logs, from which they are moved to their paths.
  *
- * <p>INVARIANT: such a file replaces only the content that its job was given. None is hidden, since
- * a home directory has its keys there, and a repository its hooks.
+ * <p>INVARIANT: such a file replaces only the content that its job was given. None goes among the
+ * records of a tool, where a repository has its hooks, or the hidden files of the home directory.
  *
  * @param folder relative to the working directory
  */
 record SideFiles(String folder) {
   private static final String PREFIX = JobRecords.FOLDER + "/files-";
+
+  /** The names of the records of tools, as patterns of {@code find}. */
+  private static final String RECORDS = ".snakemake* .mycelium* .git __pycache__";
+
+  private static final Pattern IN_RECORDS =
+      Pattern.compile("(?i)(^|/)\\.(snakemake|mycelium|git(/|$))");
+
+  private static final String SECRETS =
+      "*.env .env[._-]* .envrc *.p12 *.pfx .netrc .pgpass .git-credentials .vault-token"
+          + " .condarc .mambarc .npmrc .pypirc .aws .docker .gnupg .kube .ssh";
 
   static SideFiles inNewFolder() {
     return new SideFiles(PREFIX + UUID.randomUUID().toString().substring(0, 8));
@@ -42,9 +53,14 @@ record SideFiles(String folder) {
 
   /**
    * The job's commands, and around them those that collect its files. They leave out the declared
-   * paths, and files with a private key or a line of a secret, since viewers can read outputs.
+   * paths, the files without permissions that stand for unsent ones, and likely secrets, since
+   * viewers can read outputs.
    */
   String collecting(String script, List<String> declared) {
+    String names =
+        Stream.of((RECORDS + " " + SECRETS).split(" "))
+            .map(name -> "-name " + Invocation.quoted(name))
+            .collect(Collectors.joining(" -o "));
     String others =
         declared.stream()
             .map(
@@ -53,7 +69,7 @@ record SideFiles(String folder) {
             .collect(Collectors.joining());
     return """
       list() {
-        find . \\( -name '.?*' -o -name '*.env' -o -name '*.p12' -o -name '*.pfx' -o -name __pycache__%s \\) -prune -o -type f "$@" -print 2>/dev/null
+        find . \\( %s \\) -prune -o -type f ! -perm 0 "$@" -print 2>/dev/null
       }
       secrets() { echo ' PRIVATE KEY-----'; grep -ahs '........' "${MYCELIUM_SECRETS:-/dev/null}"/*; }
       before=$(mktemp) && { echo .; list; :; } >"$before" && (
@@ -62,7 +78,7 @@ record SideFiles(String folder) {
         secrets | grep -aqFf - "$file" || { mkdir -p "%3$s/${file%%/*}" && ln "$file" "%3$s/$file"; } || exit
       done
       """
-        .formatted(others, script, folder);
+        .formatted(names + others, script, folder);
   }
 
   /**
@@ -70,9 +86,10 @@ record SideFiles(String folder) {
    * folder.
    *
    * @param inputs what the job was given
+   * @param home the user's home directory
    * @return a sentence for each of those
    */
-  List<String> place(Places places, Collection<NamedFile> inputs) throws IOException {
+  List<String> place(Places places, Collection<NamedFile> inputs, Path home) throws IOException {
     Path top = places.workdir().resolve(folder);
     if (!Files.isDirectory(top)) {
       return List.of();
@@ -81,17 +98,13 @@ record SideFiles(String folder) {
     inputs.forEach(file -> places.path(file.name()).ifPresent(at -> given.put(at, file.digest())));
     List<Path> names;
     try (Stream<Path> all = Files.walk(top)) {
-      names =
-          all.filter(Files::isRegularFile)
-              .map(top::relativize)
-              .filter(name -> !("/" + name).contains("/."))
-              .sorted()
-              .toList();
+      names = all.filter(Files::isRegularFile).map(top::relativize).sorted().toList();
     }
     List<String> notes = new ArrayList<>();
     for (Path name : names) {
       Path target = places.workdir().resolve(name);
       try {
+        requireHarmless(name, places.workdir(), home);
         place(top.resolve(name), target, given.get(target), places.workdir());
       } catch (IOException | RefusedException e) {
         String reason = e instanceof IOException io ? RefusedException.reason(io) : e.getMessage();
@@ -102,6 +115,23 @@ record SideFiles(String folder) {
       FileTree.delete(top);
     }
     return notes;
+  }
+
+  /** Other programs run what these files say, and a job can forge all that it returns. */
+  private static void requireHarmless(Path name, Path workdir, Path home) throws IOException {
+    if (IN_RECORDS.matcher(name.toString()).find()) {
+      throw new RefusedException("its path is among the records of git, Snakemake or Mycelium");
+    }
+    Path folder = workdir;
+    for (Path part : name) {
+      if (part.toString().startsWith(".")
+          && Files.exists(folder)
+          && Files.exists(home)
+          && Files.isSameFile(folder, home)) {
+        throw new RefusedException("a job may write no hidden file of the home directory");
+      }
+      folder = folder.resolve(part);
+    }
   }
 
   private static void place(Path copy, Path target, @Nullable String given, Path workdir)

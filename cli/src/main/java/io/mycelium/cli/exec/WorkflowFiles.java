@@ -121,11 +121,6 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
           "%s has more than %d entries; %s"
               .formatted(places.workdir(), FileLists.MAX_FILES, REMEDY));
     }
-    if (isHidden(file) && ++hiddenFiles > MAX_HIDDEN_FILES) {
-      throw new RefusedException(
-          "%s has more than %d hidden files, such as %s; %s"
-              .formatted(places.workdir(), MAX_HIDDEN_FILES, places.text(file), REMEDY));
-    }
     try {
       if (isSent(file, facts)) {
         Path copy =
@@ -137,6 +132,10 @@ final class WorkflowFiles extends SimpleFileVisitor<Path> {
       } else if (JobRecords.in(places.workdir()).isUndeclared(file)) {
         // No rule can name it as an input, and the fleet has its content.
         inputs.files().put(places.name(file, Inputs.isExecutable(file)), file);
+      } else if (isHidden(file) && ++hiddenFiles > MAX_HIDDEN_FILES) {
+        throw new RefusedException(
+            "%s has more than %d hidden files, such as %s; %s"
+                .formatted(places.workdir(), MAX_HIDDEN_FILES, places.text(file), REMEDY));
       } else {
         unsent.add(facts.size() + " " + places.text(file));
       }

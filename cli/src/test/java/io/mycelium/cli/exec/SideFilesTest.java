@@ -10,10 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SideFilesTest {
+  private static final Path HOME = Path.of("/home/ada");
+
   private final SideFiles files = new SideFiles(".mycelium-jobs/files-1234");
   private final Path work;
 
@@ -52,7 +55,7 @@ final class SideFilesTest {
     assertThat(run("true")).isZero();
     assertThat(
             run(
-                "sleep 0.05; mkdir logs 'a b'; echo | tee -a table 'out[1]' out1 logs/x 'a b/c' .hidden; cp -p kept copy"))
+                "sleep 0.05; mkdir logs 'a b'; echo | tee -a table 'out[1]' out1 logs/x 'a b/c'; cp -p kept copy"))
         .isZero();
 
     Path top = work.resolve(files.folder());
@@ -61,10 +64,47 @@ final class SideFilesTest {
   }
 
   @Test
+  void aJob_collectsHiddenFiles_butNoRecordsOfTools_andNoUnsentFile() throws Exception {
+    Files.setPosixFilePermissions(write(".unsent", ""), Set.of());
+
+    assertThat(
+            run(
+                "sleep 0.05; mkdir -p out .snakemake .mycelium-jobs tool/.git; touch .done out/.index .unsent .snakemake/x .mycelium-jobs/x tool/.git/config"))
+        .isZero();
+
+    Path top = work.resolve(files.folder());
+    assertThat(top.toFile().list()).containsExactlyInAnyOrder(".done", "out");
+    assertThat(top.resolve("out/.index")).exists();
+  }
+
+  @Test
+  void aHiddenFile_goesToItsPath_andToLaterJobs(@TempDir Path copies) throws IOException {
+    returned(".done", "out/.index");
+
+    assertThat(files.place(new Places(work), List.of(), HOME)).isEmpty();
+
+    assertThat(work.resolve("out/.index")).hasContent("of the job");
+    assertThat(WorkflowFiles.of(new Places(work), _ -> false, copies).files())
+        .containsKeys("work/.done", "work/out/.index");
+  }
+
+  @Test
+  void aHiddenFile_ofAToolOrAHomeDirectory_staysInItsFolder() throws IOException {
+    returned(".mycelium-jobs/a.ended", ".snakemake/x", "sub/.git/config", "sub/.GIT/hooks/x");
+    assertThat(files.place(new Places(work), List.of(), HOME)).hasSize(4);
+
+    returned(".ssh/config", ".profile", "out/.index");
+    assertThat(files.place(new Places(work), List.of(), work)).hasSize(6);
+
+    assertThat(work.toFile().list()).containsExactlyInAnyOrder(".mycelium-jobs", "out");
+    assertThat(work.resolve(".mycelium-jobs/a.ended")).doesNotExist();
+  }
+
+  @Test
   void aJob_collectsNoKeyAndNoSecret(@TempDir Path secrets) throws Exception {
     Files.writeString(secrets.resolve("login"), "{\n\nhunter2-hunter2\n");
     String script =
-        "echo '-----BEGIN PRIVATE KEY-----' >key; echo x=hunter2-hunter2 >login; echo '{' | tee a.env >plain";
+        "echo '-----BEGIN PRIVATE KEY-----' >key; echo x=hunter2-hunter2 >login; mkdir .aws; echo '{' | tee a.env .env .env.local .netrc .aws/credentials .npmrc >plain";
     ProcessBuilder job = new ProcessBuilder("sh", "-c", files.collecting(script, List.of()));
     job.environment().put("MYCELIUM_SECRETS", secrets.toString());
 
@@ -85,13 +125,14 @@ final class SideFilesTest {
     Files.createSymbolicLink(work.resolve("link"), elsewhere);
     List<String> held = List.of("edited", "link/index", "protected", "unsent");
     returned(held.toArray(String[]::new));
-    returned("table", "new/index", ".ssh/config", "sub/.git/config");
+    returned("table", "new/index");
     var _ = write(files.folder() + "/deleted", "given");
 
     List<String> notes =
         files.place(
             new Places(work),
-            List.of(given("table"), given("edited"), given("protected"), given("deleted")));
+            List.of(given("table"), given("edited"), given("protected"), given("deleted")),
+            HOME);
 
     assertThat(work.resolve("table")).hasContent("of the job");
     assertThat(Files.getPosixFilePermissions(work.resolve("table"))).hasSize(2);
@@ -100,7 +141,7 @@ final class SideFilesTest {
     assertThat(work.resolve("protected")).hasContent("given");
     assertThat(work.resolve("unsent")).hasContent("of the user");
     assertThat(elsewhere).isEmptyDirectory();
-    assertThat(work.toFile().list()).doesNotContain(".ssh", "sub", "deleted");
+    assertThat(work.toFile().list()).doesNotContain("deleted");
     assertThat(notes)
         .zipSatisfy(
             held, (note, name) -> assertThat(note).contains(name + " is in " + files.folder()));
@@ -114,7 +155,7 @@ final class SideFilesTest {
   void aLargeFile_goesToLaterJobs_untilSomebodyElseWritesIt(@TempDir Path copies)
       throws IOException {
     var _ = write(files.folder() + "/index", "x".repeat(2 << 20));
-    assertThat(files.place(new Places(work), List.of())).isEmpty();
+    assertThat(files.place(new Places(work), List.of(), HOME)).isEmpty();
 
     assertThat(WorkflowFiles.of(new Places(work), _ -> false, copies).files())
         .containsOnlyKeys("work/index");

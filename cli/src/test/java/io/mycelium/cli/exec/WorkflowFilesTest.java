@@ -61,5 +61,10 @@ final class WorkflowFilesTest {
     assertThatThrownBy(() -> WorkflowFiles.of(new Places(work), _ -> false, copies))
         .hasMessageContainingAll("more than 2000 hidden files", ".venv/", "--without DIR");
     assertThat(WorkflowFiles.of(new Places(work), tool::equals, copies).files()).isEmpty();
+
+    JobRecords.in(work).noteUndeclared(tool.resolve("file0"));
+    assertThat(WorkflowFiles.of(new Places(work), _ -> false, copies).files())
+        .as("a job's own files do not count")
+        .containsKey("work/.venv/file0");
   }
 }
