@@ -107,6 +107,6 @@ final class KeptWork {
         Stream.of(Action.CLOCK_AHEAD, Action.CLOCK_BEHIND, Action.PAUSE)
             .noneMatch(world.faults.counts()::containsKey);
     boolean isOver = !timesAreExact || world.time.millis() - program.sinceMs >= waitMs;
-    return known.paused && reason.contains("did not return in time") && isOver;
+    return known.paused && reason.matches(".*(did not return in time|too briefly).*") && isOver;
   }
 }

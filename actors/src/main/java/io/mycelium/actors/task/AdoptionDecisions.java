@@ -177,7 +177,11 @@ record AdoptionDecisions(
         || (lasts(pause, MAX_OVERTIME) && !fitsElsewhere(paused, view))) {
       return List.of();
     }
-    return lost(paused, "the node did not return in time", false, view);
+    String why =
+        pause.until().isAfter(pause.at())
+            ? "the node did not return in time"
+            : "its program had run too briefly to be waited for";
+    return lost(paused, why, false, view);
   }
 
   /** Repeats the wait for a node that had returned, and has been silent again for this time. */

@@ -167,6 +167,27 @@ final class AdoptionTest {
     assertThat(keeps(2)).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, had run too briefly to be waited for", "60, did not return in time"})
+  void loss_blamesTheNodeOnlyAfterAWait(long ranSeconds, String reason) {
+    run(Tasks.reading(), ranSeconds);
+    TaskState.Paused paused =
+        (TaskState.Paused)
+            TaskDecisions.fold(
+                task.getState().state(),
+                rules().paused((TaskState.Running) task.getState().state(), false, Duration.ZERO));
+    seconds.set(paused.pause().until().getEpochSecond());
+
+    List<TaskEvent> events = rules().waited(paused, false, Tasks.fleetOf(2));
+
+    assertThat(((TaskEvent.AttemptLost) events.getFirst()).reason()).contains(reason);
+  }
+
+  private AdoptionDecisions rules() {
+    return new AdoptionDecisions(
+        Optional.empty(), Instant.ofEpochSecond(seconds.get()), Duration.ofDays(1), _ -> false);
+  }
+
   @Test
   void offer_isAdoptedOnItsVersion_andMessagesOfTheOldIncarnationChangeNothing() {
     pauseAfter(60);

@@ -102,8 +102,14 @@ final class Sentences {
           "The node of attempt %d declared that its program can be paused and adopted."
               .formatted(e.attempt());
       case TaskEvent.Paused e ->
-          "Attempt %d was paused, because %s; the fleet was to wait for its node until %s."
-              .formatted(e.attempt(), e.reason(), e.until().truncatedTo(ChronoUnit.SECONDS));
+          "Attempt %d was paused, because %s; %s."
+              .formatted(
+                  e.attempt(),
+                  e.reason(),
+                  e.until().isAfter(e.at())
+                      ? "no other node was to take the task until "
+                          + e.until().truncatedTo(ChronoUnit.SECONDS)
+                      : "it had run so briefly that another node could take the task at once");
       case TaskEvent.Adopted e ->
           "Attempt %d was adopted by incarnation %d of its node after it had run for %s, and went on with %s."
               .formatted(

@@ -54,6 +54,16 @@ final class PausedTaskTest {
   }
 
   @Test
+  void why_ofAPauseWithoutAWait_namesNone() {
+    log.task(
+        "long", new TaskEvent.Paused(1, "its node was lost", RAN, second(61), second(61), true));
+
+    assertThat(log.ask(new AuditQuery.WhyTask(TASK, second(80), false)).toString())
+        .contains("another node could take the task at once")
+        .doesNotContain("until " + second(61), "wait for its node");
+  }
+
+  @Test
   void at_duringThePause_givesItAsTheReason() {
     assertThat(log.ask(new AuditQuery.At(second(65), AuditQuery.kinds("tasks"), "long")).toString())
         .contains("state=running", "reason=paused: its node was lost");
