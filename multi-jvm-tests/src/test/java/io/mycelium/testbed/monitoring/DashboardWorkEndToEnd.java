@@ -215,6 +215,7 @@ final class DashboardWorkEndToEnd {
     browser.click("//a[.='job.both.2']");
     browser.await(".log", "bad line");
     browser.await("main", "Part of", "job both");
+    browser.await("main dl", "Item\nline-2");
 
     browser.click("//button[.='Retry']");
     browser.await(".toast", "runs again");

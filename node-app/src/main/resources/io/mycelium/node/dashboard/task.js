@@ -1,6 +1,6 @@
 // One task: why it waits, its attempts, its logs, its files and its result.
 import { action, isLimited, mayAct } from './actions.js';
-import { path, request } from './api.js';
+import { path, request, withQuery } from './api.js';
 import { downloadButton, fileTable } from './files.js';
 import { byText, capital, duration, localTime, named, nodeName, now, plural, sum } from './format.js';
 import { logs } from './logs.js';
@@ -13,6 +13,16 @@ import { badge, commas, componentLink, el, facts, header, jobLink, link, meter, 
 import { attemptUsage, figures } from './usage.js';
 
 const ownerLinks = (owners) => commas(owners.map(({ kind, owner }) => [`${kind.slice(0, -1)} `, link(path`#/${kind}/${owner}`, owner)]));
+
+/** The file or line of a job's item. The id of a reusable task lacks the item's number, so only the first page is searched for it. */
+function itemName(id, { kind, owner } = {}) {
+  if (kind !== 'jobs') {
+    return undefined;
+  }
+  const cursor = id.startsWith(`job.${owner}.`) && Number(id.split('.').at(-1)) - 1;
+  const page = watch(withQuery(path`/v1/jobs/${owner}/items`, { cursor }), { every: Infinity }).data;
+  return factsOf(page).filter((is) => is.task === id).map((is) => is.item).join(', ');
+}
 
 /** The file of `audit attest`. */
 const proofButton = ({ task }) => downloadButton(`${task}.proof.json`,
@@ -125,7 +135,8 @@ export function taskView(id) {
     hasEnded(task) && message && notice(task.state === 'failed' ? 'bad' : 'plain', el('pre.reason', named(message, String))),
     task.warnings?.map((warning) => notice('warn', `Warning: ${warning}`)),
     logFirst && log,
-    facts(['Submitted by', task.principal], ['Part of', owners?.length > 0 && ownerLinks(owners)], ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
+    facts(['Submitted by', task.principal], ['Part of', owners?.length > 0 && ownerLinks(owners)], ['Item', !erased && itemName(id, owners?.[0])],
+      ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
       ['Failure code', task.code], ['Requires', task.requires?.join(', ')], ['Where', task.where?.join(', ')],
       ['CPUs', task.cpus], ['Memory', task.memory], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
       ['Not before', task.at && localTime(Date.parse(task.at))], ['After', task.after && commas(task.after.map(taskLink))],
