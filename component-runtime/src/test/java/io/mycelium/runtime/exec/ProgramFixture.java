@@ -66,6 +66,7 @@ final class ProgramFixture implements AutoCloseable {
   final Map<String, String> secrets = new ConcurrentHashMap<>();
   final Map<String, String> env = new HashMap<>();
   String task = "t";
+  String operation = "run";
   String submitter = "";
 
   /** The job whose items may share sandboxes; empty for a single task. */
@@ -212,7 +213,7 @@ final class ProgramFixture implements AutoCloseable {
     Program program =
         new Program(
             Map.of(
-                "run",
+                operation,
                 new Program.Operation(
                     isInterpreted ? List.of("sh", "run") : List.of(command), health, own)),
             env,
@@ -366,7 +367,7 @@ final class ProgramFixture implements AutoCloseable {
         new AttemptSpec(
             new TaskId(task),
             3,
-            "run",
+            operation,
             input.getBytes(StandardCharsets.UTF_8),
             new AttemptSpec.Options(
                 List.of(), !job.isEmpty(), false, standing, resident, claim, null, terms),
