@@ -1,5 +1,6 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.runtime.AttemptSpec;
 import io.mycelium.runtime.TaskOutcome;
@@ -108,7 +109,16 @@ final class AttemptOutput {
     return stdout.sizeBytes() >= maxBytes ? tooLarge() : unstored("a write has failed");
   }
 
-  static AttemptException unstored(@Nullable String why) {
+  static AttemptException unstored(IOException failure) {
+    return FullDisk.explain(failure)
+        .map(
+            why ->
+                new AttemptException(
+                    AttemptLimits.DISK, "the standard output can't be stored: " + why))
+        .orElseGet(() -> unstored(failure.getMessage()));
+  }
+
+  private static AttemptException unstored(@Nullable String why) {
     return new AttemptException(
         AttemptLimits.DISK,
         "the standard output can't be stored (%s): free disk space on the node".formatted(why));
@@ -153,7 +163,7 @@ final class AttemptOutput {
         to.write(buffer, 0, count);
       }
     } catch (IOException e) {
-      failure = unstored(e.getMessage());
+      failure = unstored(e);
     }
   }
 

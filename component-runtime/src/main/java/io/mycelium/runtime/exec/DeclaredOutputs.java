@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.runtime.TaskOutcome;
@@ -56,7 +57,8 @@ record DeclaredOutputs(
       return Optional.of(e.outcome());
     } catch (IOException | UncheckedIOException e) {
       return Optional.of(
-          new AttemptException("outputs-not-stored", "the outputs can't be collected: " + e)
+          new AttemptException(
+                  "outputs-not-stored", "the outputs can't be collected: " + FullDisk.orText(e))
               .outcome());
     }
   }

@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.AttemptResult;
 import io.mycelium.runtime.AttemptSpec;
@@ -121,7 +122,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     } catch (AttemptException e) {
       outcome = e.outcome();
     } catch (IOException | InterruptedException | RuntimeException e) {
-      outcome = new TaskOutcome.Failed("the node could not run the program: " + e);
+      outcome = new TaskOutcome.Failed("the node could not run the program: " + FullDisk.orText(e));
     } finally {
       limits = null;
       slot.claim().release();

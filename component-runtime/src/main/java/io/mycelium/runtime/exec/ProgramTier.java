@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.OperationSpec;
@@ -109,7 +110,8 @@ public final class ProgramTier implements Tier {
           true);
     } catch (IOException e) {
       throw new LoadException(
-          LoadException.Reason.STORAGE_FAILED, "%s: %s".formatted(request.slotName(), e));
+          LoadException.Reason.STORAGE_FAILED,
+          "%s: %s".formatted(request.slotName(), FullDisk.orText(e)));
     }
     QuotaWatch state =
         new QuotaWatch(

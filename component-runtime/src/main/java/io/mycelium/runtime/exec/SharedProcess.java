@@ -88,7 +88,7 @@ final class SharedProcess implements ProgramProcess {
     try {
       return SupervisedProcess.hasFullPipe(sandbox.process());
     } catch (IOException e) {
-      throw AttemptOutput.unstored(e.getMessage());
+      throw AttemptOutput.unstored(e);
     }
   }
 

@@ -90,7 +90,7 @@ final class SupervisedProcess implements ProgramProcess {
         }
       } while (!end.isOver());
     } catch (IOException e) {
-      throw AttemptOutput.unstored(e.getMessage());
+      throw AttemptOutput.unstored(e);
     }
     // The cause may be a limit of the control group, which the attempt checks after an exit.
     broken = supervisor().filter(Supervisor::isBroken).isPresent();

@@ -8,6 +8,8 @@ import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.confinement.Confinement;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,18 @@ final class ProgramTierTest extends ProgramContract {
     assertThat(attempt.text()).contains("[disk-limit]", "mycelium.storage.components");
     assertThat(attempt.log()).contains("saved");
     assertThat(node.living()).isEmpty();
+  }
+
+  @Test
+  void attempt_onAFullDisk_namesTheCauseAndARemedy() throws IOException {
+    LoadedSlot slot = node.script("cat");
+    Path folder = node.root.resolve("fleet/attempt-" + (node.numbers.get() + 1));
+    Files.createSymbolicLink(
+        Files.createDirectories(folder).resolve("stdin"), Path.of("/dev/full"));
+
+    assertThat(node.start(slot, "input").text())
+        .contains("disk is full", "free space")
+        .doesNotContain("Exception");
   }
 
   @Test

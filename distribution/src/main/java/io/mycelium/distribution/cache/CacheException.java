@@ -1,5 +1,6 @@
 package io.mycelium.distribution.cache;
 
+import io.mycelium.distribution.FullDisk;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ public final class CacheException extends RuntimeException {
     try {
       return action.run();
     } catch (IOException e) {
-      throw new CacheException(Reason.IO, "cannot %s: %s".formatted(what, e), e);
+      throw new CacheException(Reason.IO, "cannot %s: %s".formatted(what, FullDisk.orText(e)), e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Entry;
 import io.mycelium.distribution.bundle.VerifiedManifest;
@@ -107,7 +108,7 @@ public final class CachedBundle {
       AtomicFile.rename(draft, target);
     } catch (IOException e) {
       throw new CacheException(
-          Reason.IO, "cannot extract %s to %s: %s".formatted(layout.name(), target, e), e);
+          Reason.IO, "cannot extract %s: %s".formatted(layout.name(), FullDisk.orText(e)), e);
     }
     return entries.stream().map(entry -> target.resolve(entry.path())).toList();
   }

@@ -2,6 +2,7 @@ package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.ChunkSet;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import java.io.IOException;
@@ -417,7 +418,7 @@ public final class Partial implements AutoCloseable {
       }
     } catch (IOException e) {
       throw new CacheException(
-          Reason.IO, "cannot force %s to disk: %s".formatted(layout.name(), e), e);
+          Reason.IO, "cannot force %s to disk: %s".formatted(layout.name(), FullDisk.orText(e)), e);
     } finally {
       onClose.accept(this);
     }

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.file;
 
+import io.mycelium.distribution.FullDisk;
 import org.jspecify.annotations.Nullable;
 
 /** A file could not be stored, copied or fetched. The message is for users and names a remedy. */
@@ -40,11 +41,9 @@ public final class FileStoreException extends RuntimeException {
 
   /** A failure of the disk, or an interrupt, during the step that {@code what} names. */
   public static FileStoreException io(String what, Exception cause) {
-    return String.valueOf(cause.getMessage()).contains("No space left")
-        ? new FileStoreException(
-            Reason.NO_ROOM,
-            "cannot %s: the node's disk is full; free space on it".formatted(what),
-            cause)
-        : new FileStoreException(Reason.IO, "cannot %s: %s".formatted(what, cause), cause);
+    return new FileStoreException(
+        FullDisk.explain(cause).isPresent() ? Reason.NO_ROOM : Reason.IO,
+        "cannot %s: %s".formatted(what, FullDisk.orText(cause)),
+        cause);
   }
 }

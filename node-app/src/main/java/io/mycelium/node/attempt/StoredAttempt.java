@@ -4,6 +4,7 @@ import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
@@ -163,12 +164,13 @@ final class StoredAttempt implements RunningTask {
 
   private AttemptResult broken(String step, Throwable wrapped) {
     return withDisk(
-        AttemptResult.failed("the node could not %s: %s".formatted(step, wrapped.getCause())));
+        AttemptResult.failed(
+            "the node could not %s: %s".formatted(step, FullDisk.orText(wrapped.getCause()))));
   }
 
   /** Ends an attempt whose storing has thrown unexpectedly, unless it has reported its result. */
   private void notStored(Throwable wrapped) {
-    String reason = "the node could not store the result: " + wrapped.getCause();
+    String reason = "the node could not store the result: " + FullDisk.orText(wrapped.getCause());
     report(AttemptResult.failed(FailureCode.marked(OUTPUTS_NOT_STORED, reason)));
     LOG.warn("storing {} has failed", holder, wrapped);
     // The next start needs the folder of an adoptable program to find its processes.

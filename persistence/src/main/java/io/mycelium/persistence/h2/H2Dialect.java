@@ -12,7 +12,10 @@ import java.sql.SQLException;
 import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import org.h2.api.ErrorCode;
+import org.h2.jdbc.JdbcException;
 
 /**
  * Talks to the journal server of this machine. Each connection is made from the current connection
@@ -21,6 +24,14 @@ import java.util.function.Function;
  * @param login reads the endpoint from that file
  */
 record H2Dialect(Path connectionFile, Function<Path, JournalEndpoint> login) implements SqlDialect {
+  /** The errors of an open session after a write of the database has failed. */
+  private static final Set<Integer> CLOSED =
+      Set.of(
+          ErrorCode.GENERAL_ERROR_1,
+          ErrorCode.IO_EXCEPTION_1,
+          ErrorCode.DATABASE_IS_CLOSED,
+          ErrorCode.DATABASE_CALLED_AT_SHUTDOWN);
+
   /** A pool with the rights of a node. */
   static JournalSessions sessions(Path connectionFile) {
     return new JournalSessions(ofNode(connectionFile), System::nanoTime);
@@ -63,13 +74,32 @@ record H2Dialect(Path connectionFile, Function<Path, JournalEndpoint> login) imp
     session.prepared("CALL JOURNAL.FORCE()").execute();
   }
 
+  /** Only the error of a statement tells a closed database from a server that is gone. */
+  @Override
+  public void check(JournalSession session) throws SQLException {
+    session.prepared("SELECT 1").execute();
+  }
+
   @Override
   public JournalUnavailableException unavailable(String what, SQLException failure) {
-    String message =
-        "journal at %s could not %s: %s".formatted(connectionFile, what, failure.getMessage());
-    return JournalEndpoint.OUTAGE_STATE.equals(failure.getSQLState())
-        ? new JournalUnavailableException(message, failure)
-        : JournalUnavailableException.withoutWarden(message, failure);
+    SQLException refusal = CLOSED.contains(failure.getErrorCode()) ? refusalOr(failure) : failure;
+    return JournalEndpoint.OUTAGE_STATE.equals(refusal.getSQLState())
+            && refusal instanceof JdbcException outage
+        ? new JournalUnavailableException(outage.getOriginalMessage(), failure)
+        : JournalUnavailableException.withoutWarden(
+            "journal at %s could not %s: %s".formatted(connectionFile, what, failure.getMessage()),
+            failure);
+  }
+
+  /** The server tells only a new connection why it has closed the database. */
+  private SQLException refusalOr(SQLException failure) {
+    try (JournalSession _ = connect()) {
+      return failure;
+    } catch (SQLException refusal) {
+      return refusal;
+    } catch (JournalUnavailableException _) {
+      return failure;
+    }
   }
 
   @Override

@@ -28,4 +28,11 @@ public interface SqlDialect {
 
   /** The most sessions that one pool may have open. */
   int maxSessions();
+
+  /** Throws unless the database answers on this session. */
+  default void check(JournalSession session) throws SQLException {
+    if (!session.answers()) {
+      throw new SQLException("the connection is closed");
+    }
+  }
 }

@@ -7,7 +7,6 @@ import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,9 +122,7 @@ public class SqlReader implements JournalReader {
         read(
             "answer",
             session -> {
-              if (!session.answers()) {
-                throw new SQLException("the connection is closed");
-              }
+              sessions.dialect().check(session);
               return Done.DONE;
             });
   }

@@ -8,6 +8,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.BundleSboms;
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.VerifiedManifest;
@@ -269,6 +270,7 @@ public final class BundleOrders implements RemoteApi.BundleControl {
 
   private static Outcome notWritten(IOException e) {
     return new Outcome.Refused(
-        Outcome.Reason.UNAVAILABLE, "the node can't store the upload: " + e.getMessage());
+        Outcome.Reason.UNAVAILABLE,
+        "the node can't store the upload: " + FullDisk.explain(e).orElse(e.getMessage()));
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.distribution.FullDisk;
 import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -96,7 +97,9 @@ final class Gatekeeper extends Handler.Abstract {
       return true;
     } catch (IOException | RuntimeException e) {
       LOG.error("{} {} failed", request.getMethod(), request.getHttpURI().getPath(), e);
-      answer.error(ApiError.INTERNAL, "the node could not answer; its log has the cause");
+      answer.error(
+          ApiError.INTERNAL,
+          FullDisk.explain(e).orElse("the node could not answer; its log has the cause"));
       return true;
     } finally {
       requests.release();

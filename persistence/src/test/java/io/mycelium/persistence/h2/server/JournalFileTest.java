@@ -55,10 +55,13 @@ class JournalFileTest {
       noReopening.lock();
       try {
         failAWrite();
-        assertThatThrownBy(reader::check).isNotNull();
-        assertThatThrownBy(reader::check)
-            .hasMessageContaining("no space for the journal")
-            .hasFieldOrPropertyWithValue("needsWarden", false);
+        // The first check has an open session, and the second a new one.
+        for (int check = 0; check < 2; check++) {
+          assertThatThrownBy(reader::check)
+              .hasMessageStartingWith("no space for the journal")
+              .hasMessageEndingWith("once the disk has free space")
+              .hasFieldOrPropertyWithValue("needsWarden", false);
+        }
         assertThatThrownBy(() -> server.backup(directory.resolve("backup.zip")))
             .hasMessageContaining("no space for the journal");
       } finally {
