@@ -6,7 +6,6 @@ import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
-import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.health.Health;
 import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
@@ -57,20 +56,13 @@ final class AttemptProgress {
     return nowNanos - sinceNanos >= limit.toNanos();
   }
 
-  /** Whether the attempt's time limit has been over for this long. */
-  boolean isOverdue(TaskState.Running running, Duration time, long nowNanos) {
-    return !running.cancelling() && !queued && longerThan(running.timeLeft().plus(time), nowNanos);
-  }
-
   /** The events that end an attempt which has run, stopped or waited for too long; else none. */
   List<TaskEvent> expired(
       TaskState.Running running, TaskSettings settings, FleetView view, long nowNanos) {
     if (running.cancelling() && longerThan(settings.cancelGrace(), nowNanos)) {
       return TaskDecisions.notStopped(running, settings.cancelGrace());
     }
-    // A command returns its log files when it stops, so its task waits for that.
-    boolean isCommand = running.order().body().work().operation().equals(Program.EXEC);
-    if (isOverdue(running, isCommand ? settings.cancelGrace() : Duration.ZERO, nowNanos)) {
+    if (!running.cancelling() && !queued && longerThan(running.timeLeft(), nowNanos)) {
       return TaskDecisions.outOfTime(running);
     }
     return lost.overdue(settings.prepareLimit(), nowNanos)

@@ -12,7 +12,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.lifecycle.Lease;
 import io.mycelium.runtime.lifecycle.LeaseHolder;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -362,14 +361,9 @@ final class CurrentAttempt {
       return RoomMoves.givenBack(waits, queue.roomElsewhere(waits, memory, now()));
     }
     List<TaskEvent> events =
-        switch (state) {
-          case TaskState.Paused paused when adoption != null -> adoption.reported(paused, report);
-          case TaskState.Running running
-              when report instanceof RunnerReport.Cancelled
-                  && memory.isOverdue(running, Duration.ZERO, now()) ->
-              TaskDecisions.overdue(running, report.files(), false);
-          default -> TaskDecisions.report(state, report, queue.view());
-        };
+        state instanceof TaskState.Paused paused && adoption != null
+            ? adoption.reported(paused, report)
+            : TaskDecisions.report(state, report, queue.view());
     return content.encrypted(
         report, events.stream().map(event -> measured(event, report)).toList());
   }

@@ -8,7 +8,6 @@ import io.mycelium.actors.task.body.Baseline;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.lifecycle.Lease;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -113,8 +112,7 @@ final class RunnerClient {
     if (runner == null) {
       return;
     }
-    if (running.cancelling()
-        || memory.isOverdue(running, Duration.ZERO, ports.nanos().getAsLong())) {
+    if (running.cancelling()) {
       runner.tell(new RunnerCommand.Cancel(task, running.attempt()));
     } else if (unconfirmed == running.attempt()) {
       startOrStop(running, memory);

@@ -443,19 +443,12 @@ final class TaskDecisions {
     if (!(state instanceof TaskState.Running running) || running.cancelling()) {
       return List.of();
     }
-    return CutOffDecisions.andHeld(running, overdue(running, null, true));
-  }
-
-  /** Fails an attempt for its time; {@code givenUp} if it may still run. */
-  static List<TaskEvent> overdue(
-      TaskState.Running running, @Nullable AttemptFiles files, boolean givenUp) {
     String reason =
         "ran longer than its time limit of %s: raise the task option time-limit"
             .formatted(running.order().body().work().timeLimit());
-    return retriedOr(
-        running,
-        new TaskEvent.Failed(
-            running.attempt(), reason, files, FailureCode.TIME_LIMIT.text(), givenUp));
+    TaskEvent.Failed overdue =
+        new TaskEvent.Failed(running.attempt(), reason, null, FailureCode.TIME_LIMIT.text(), true);
+    return CutOffDecisions.andHeld(running, retriedOr(running, overdue));
   }
 
   /** How long a task waits after its last attempt, before it looks for a node. */

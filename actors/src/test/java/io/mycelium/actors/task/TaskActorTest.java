@@ -16,19 +16,15 @@ import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
-import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
-import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.lifecycle.Lease;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,11 +102,7 @@ class TaskActorTest {
   }
 
   private RunnerCommand.Start start() {
-    return start(search());
-  }
-
-  private RunnerCommand.Start start(NetworkTask body) {
-    submit(body);
+    submit(search());
     Lease lease = placedLease(1);
     acquired().replyTo().tell(new LeaseReply.Granted(lease, runner.ref()));
     return runner.expectMessageClass(RunnerCommand.Start.class);
@@ -387,40 +379,6 @@ class TaskActorTest {
     assertThat(describe().phase()).isEqualTo(Phase.FAILED);
     assertThat(describe().detail()).contains("time limit of PT1M", "option time-limit");
     assertThat(runner.expectMessageClass(RunnerCommand.Cancel.class).attempt()).isEqualTo(1);
-  }
-
-  private void runCommandToItsLimit() {
-    start(search(work(Program.EXEC)));
-    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-    task.runCommand(new TaskCommand.Tick());
-    assertThat(runner.expectMessageClass(RunnerCommand.Cancel.class).attempt()).isEqualTo(1);
-    assertThat(describe().phase()).isEqualTo(Phase.RUNNING);
-  }
-
-  @Test
-  void timeLimit_ofACommand_failsItWithTheFilesOfItsStop() {
-    AttemptFiles logs =
-        new AttemptFiles(List.of(new TaskFile("work/a.log", 0, Digest.of(new byte[0]))), null);
-    runCommandToItsLimit();
-
-    List<Envelope> events =
-        task.runCommand(new TaskCommand.FromRunner(new RunnerReport.Cancelled(TASK, 1, logs)))
-            .events();
-
-    assertThat((TaskEvent.Failed) TaskActor.EVENTS.decode(events.getFirst().payload()))
-        .returns("time-limit", TaskEvent.Failed::code)
-        .returns(logs, TaskEvent.Failed::files)
-        .returns(false, TaskEvent.Failed::givenUp);
-  }
-
-  @Test
-  void timeLimit_ofACommandThatDoesNotStop_failsItAfterTheGrace() {
-    runCommandToItsLimit();
-    nanos.addAndGet(TaskSettings.DEFAULTS.cancelGrace().toNanos());
-    task.runCommand(new TaskCommand.Tick());
-
-    assertThat(describe().phase()).isEqualTo(Phase.FAILED);
-    assertThat(describe().detail()).contains("time limit of PT1M");
   }
 
   @Test

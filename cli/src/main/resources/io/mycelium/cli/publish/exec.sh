@@ -222,9 +222,6 @@ elif ! is_of_node "$_work" || ! cd "$_work"; then
   fail "the node $MYCELIUM_NODE does not share $_work: offer it with same-path, and list the offer in 'folders' of the shell's component.yaml"
 fi
 
-# The node stops a command with SIGTERM or SIGKILL, and lets this script collect its logs.
-_stopped=
-trap _stopped=143 TERM
 eval "set -- $_command"
 if [ "$_live" = true ]; then
   exec 5>&1
@@ -233,10 +230,9 @@ else
   run "$@"
   _status=$?
 fi
-_status=${_stopped:-${_status:-137}}
 
 if [ -n "$_outputs$_logs" ]; then
-  if [ "$_status" = 0 ] || [ -n "$_stopped" ]; then await_others; fi
+  [ "$_status" != 0 ] || await_others
   [ ! -f "$_in/unsent" ] || find_unsent <"$_in/unsent" | xargs -0 -r rm -f -- || exit
   for _pattern in $_logs; do collect "$_pattern"; done
   [ "$_status" != 0 ] || for _pattern in $_outputs; do

@@ -7,16 +7,9 @@ import io.mycelium.runtime.TaskOutcome;
 final class AttemptException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final String code;
-
   /** The message is the stored reason, from which a task's failure code is read. */
   AttemptException(String code, String message) {
     super(FailureText.cut("[%s] %s".formatted(code, message)));
-    this.code = code;
-  }
-
-  String code() {
-    return code;
   }
 
   static AttemptException notStarted(String message) {

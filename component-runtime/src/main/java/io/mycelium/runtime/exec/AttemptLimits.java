@@ -24,9 +24,7 @@ final class AttemptLimits {
   /** The failure code of an attempt that writes too much. */
   static final String DISK = "disk-limit";
 
-  /** The failure code of an attempt that uses too much memory. */
-  static final String MEMORY = "memory-limit";
-
+  private static final String MEMORY = "memory-limit";
   private static final int BLOCK_BYTES = 512;
   private static final int KILLED = 128 + 9;
   private static final Pattern OUT_OF_MEMORY = Pattern.compile("(?i)memory|alloc");

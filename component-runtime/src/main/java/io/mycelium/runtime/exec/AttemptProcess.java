@@ -12,7 +12,6 @@ import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.confinement.ProcessUsage;
-import io.mycelium.runtime.confinement.UsageMeter;
 import io.mycelium.runtime.supervisor.AttemptRecord;
 import io.mycelium.runtime.supervisor.LeaseGuard;
 import io.mycelium.runtime.supervisor.ProcessId;
@@ -49,8 +48,6 @@ final class AttemptProcess {
 
   /** The replacement of a replica or resident must not wait long for the old one's processes. */
   private static final Duration MAX_STANDING_LINGER = Duration.ofSeconds(1);
-
-  private static final Duration MAX_KILL_WAIT = Duration.ofSeconds(1);
 
   /** In marks and names, since programs of an earlier JVM of the node may still run. */
   private static final long PID = ProcessHandle.current().pid();
@@ -432,43 +429,6 @@ final class AttemptProcess {
         .sorted(Comparator.comparing(each -> !root.equals(Optional.of(each))))
         .forEach(ProcessHandle::destroy);
     return !own.isEmpty();
-  }
-
-  /**
-   * Kills all that a shell's script has started, and waits a moment for its memory to be free. The
-   * script then collects the command's log files, and exits.
-   */
-  void killCommand() {
-    Optional<ProcessHandle> one = process.handle().flatMap(ProcessUsage::firstChild);
-    Optional<ProcessHandle> script = one.flatMap(ProcessUsage::firstChild);
-    List<ProcessHandle> others =
-        one.stream()
-            .flatMap(ProcessHandle::descendants)
-            .filter(each -> !script.equals(Optional.of(each)))
-            .toList();
-    others.forEach(ProcessHandle::destroyForcibly);
-    Deadline end = Deadline.after(MAX_KILL_WAIT);
-    while (others.stream().anyMatch(ProcessHandle::isAlive) && !end.isOver()) {
-      Deadline.pauseUnlessInterrupted(LINGER_STEP);
-    }
-  }
-
-  /** Kills a shell's command; true if the script has then ended in time, false for a program. */
-  boolean awaitLogs(AttemptLimits measured, UsageMeter meter)
-      throws AttemptException, InterruptedException {
-    if (!slot.program().runsCommands()) {
-      return false;
-    }
-    killCommand();
-    Deadline end = Deadline.after(slot.node().programs().stopGrace());
-    while (!end.isOver()) {
-      Optional<List<ProcessHandle>> running = awaited(LINGER_STEP);
-      if (running.isEmpty()) {
-        return true;
-      }
-      measured.check(running.get(), meter);
-    }
-    return false;
   }
 
   /** Kills the remaining processes, and returns the ids of the processes that outlast the limit. */

@@ -45,9 +45,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
   /** Measuring a program that ends before this age would cost about as much as running it. */
   private static final Duration UNMEASURED = Duration.ofMillis(100);
 
-  /** The end of a stopped command's grace period, in which its log files are collected. */
-  private static final Duration COLLECTING = Duration.ofSeconds(3);
-
   /** A process that a signal has ended has this status plus the signal's number. */
   static final int SIGNALS = 128;
 
@@ -76,9 +73,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private boolean outlastedLease;
   private boolean hasSecrets;
   private SecretMask mask = SecretMask.NONE;
-
-  /** Whether the script of a shell has seen its command fail, and has collected the log files. */
-  private boolean hasLogs;
 
   ProgramAttempt(ProgramSlot.Parts slot, AttemptSpec attempt) {
     this.slot = slot;
@@ -180,9 +174,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     try {
       TaskOutcome outcome = runProgram(sandbox, folders);
-      if (killAtNanos != null && slot.program().runsCommands() && !hasLogs) {
-        dropOutputs(folders);
-      }
       // Through a socket in the state folder, another attempt could have got the sandbox's pipes.
       if (stateStaysEmpty.getAsBoolean()) {
         sandbox.giveBack(folders);
@@ -190,9 +181,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
       return outcome;
     } catch (AttemptException e) {
       supervised().ifPresent(SupervisedFolder::dropExitStatus);
-      if (!hasLogs || !e.code().equals(AttemptLimits.MEMORY)) {
-        dropOutputs(folders);
-      }
+      // The output of a stopped program is incomplete, and may be the reason why the disk is full.
+      FileTree.delete(folders.outputs());
+      Files.createDirectory(folders.outputs());
       if (slot.spec().scratch()) {
         FileTree.delete(folders.component());
       }
@@ -203,12 +194,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
         FileTree.delete(folders.overlay());
       }
     }
-  }
-
-  /** The output of a stopped program is incomplete, and may be the reason why the disk is full. */
-  private static void dropOutputs(ProgramFolders folders) throws IOException {
-    FileTree.delete(folders.outputs());
-    Files.createDirectory(folders.outputs());
   }
 
   private TaskOutcome runProgram(KeptSandboxes.Use sandbox, ProgramFolders folders)
@@ -304,10 +289,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
       mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
       meter.endAt(nanos.getAsLong());
       child.awaitOthers(attempt, () -> killAtNanos != null);
-      hasLogs = slot.program().runsCommands() && child.process().handle().isEmpty();
-    } catch (AttemptException e) {
-      hasLogs = e.code().equals(AttemptLimits.MEMORY) && child.awaitLogs(measured, meter);
-      throw e;
     } finally {
       Optional<SupervisedFolder> adopted = supervised().filter(_ -> resumes);
       usage = meter.usage(adopted.map(folder -> folder.report().ran()));
@@ -333,7 +314,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
     // A sandbox that was killed with its helpers does not have the program's status.
     int status = onlyHelpers ? 0 : child.process().status();
     exitStatus = status;
-    hasLogs &= status != 0;
     Optional<TaskOutcome> invalid =
         killAtNanos == null
             ? new DeclaredOutputs(slot, folders, measured, () -> killAtNanos != null).apply()
@@ -370,7 +350,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
     limits = measured;
     long begun = nanos.getAsLong();
     boolean terminated = false;
-    boolean mayKillCommand = slot.program().runsCommands();
     while (true) {
       Optional<List<ProcessHandle>> running =
           child.awaited(checkInterval(nanos.getAsLong() - begun));
@@ -382,10 +361,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
       if (killAt != null) {
         if (nanos.getAsLong() - killAt >= 0) {
           return false;
-        }
-        if (terminated && mayKillCommand && killAt - nanos.getAsLong() < COLLECTING.toNanos()) {
-          mayKillCommand = false;
-          child.killCommand();
         }
         terminated = terminated || child.terminate();
       } else if (measured.isOverQuota()) {

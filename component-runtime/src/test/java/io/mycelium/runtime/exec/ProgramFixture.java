@@ -66,7 +66,6 @@ final class ProgramFixture implements AutoCloseable {
   final Map<String, String> secrets = new ConcurrentHashMap<>();
   final Map<String, String> env = new HashMap<>();
   String task = "t";
-  String operation = "run";
   String submitter = "";
 
   /** The job whose items may share sandboxes; empty for a single task. */
@@ -213,7 +212,7 @@ final class ProgramFixture implements AutoCloseable {
     Program program =
         new Program(
             Map.of(
-                operation,
+                "run",
                 new Program.Operation(
                     isInterpreted ? List.of("sh", "run") : List.of(command), health, own)),
             env,
@@ -367,7 +366,7 @@ final class ProgramFixture implements AutoCloseable {
         new AttemptSpec(
             new TaskId(task),
             3,
-            operation,
+            "run",
             input.getBytes(StandardCharsets.UTF_8),
             new AttemptSpec.Options(
                 List.of(), !job.isEmpty(), false, standing, resident, claim, null, terms),

@@ -177,31 +177,6 @@ final class EnginesEndToEnd {
   }
 
   @Test
-  void snakemake_getsHiddenFiles_andTheLogOfAJobAtItsLimit() throws Exception {
-    terminal.run(
-        "hidden",
-        QUICKLY
-            + """
-            touch .done && echo mine >.mine
-            cat >Snakefile <<'END'
-            rule b:
-                input: "out/a"
-                output: "b"
-                log: "b.log"
-                resources: mem_mb=10
-                shell: "cat out/.index >{log}; head -c 600M /dev/zero | tail | sleep 60"
-            rule a:
-                output: "out/a"
-                shell: "echo index >out/.index; touch .done .mine .new {output}"
-            END
-            mycelium engine snakemake-profile profile
-            exits 1 snakemake --profile profile
-            grep "raise 'mem_mb'" .snakemake/log/*.log
-            test "$(cat out/.index .done .mine .new b.log | xargs)" = 'index mine index'
-            """);
-  }
-
-  @Test
   void status_outlastsAFailedList_andCromwellEndsAJobOnlyAtItsEnd() throws Exception {
     String checkAlive = cromwellConfiguration().split("check-alive = \"", 2)[1].split("\"\n", 2)[0];
     HttpServer node =

@@ -109,28 +109,6 @@ final class ExecEndToEnd {
   }
 
   @Test
-  void logs_ofACommandThatIsStoppedAtALimit_comeBack() throws Exception {
-    String output =
-        terminal.run(
-            "limits",
-            """
-            stopped() {
-              exits 255 mycelium exec --log "$1" --out half "${@:3}" -- sh -c "echo why >$1; : >half; $2" 2>err
-              cat err
-              grep -q "raise .*$1" err
-              test "$(cat "$1")" = why -a ! -e half
-              rm "$1"
-            }
-            stopped memory 'head -c 300M /dev/zero | tail | sleep 60' --memory 50M --on worker-1
-            stopped memory 'head -c 300M /dev/zero | tail | sleep 60' --memory 50M --buffer
-            stopped time 'sleep 60' --time-limit 2s --on worker-1
-            stopped time 'trap "" TERM; sleep 60' --time-limit 2s --buffer
-            """);
-
-    assertThat(output).doesNotContain("exec.sh");
-  }
-
-  @Test
   void badPaths_areRefused_andNoLocalFileChanges() throws Exception {
     String output =
         terminal.run(

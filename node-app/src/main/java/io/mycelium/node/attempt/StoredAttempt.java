@@ -5,7 +5,6 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.distribution.FullDisk;
-import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import io.mycelium.runtime.AttemptFolders;
@@ -23,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -228,10 +226,6 @@ final class StoredAttempt implements RunningTask {
         boolean isAdded = addToOutputs(stdout, reason);
         collect(outputs, end);
         isOutput = isAdded;
-      } else if (spec.operation().equals(Program.EXEC) && !spec.options().erasable()) {
-        // The cancellation of a command must not interrupt the storing of its log files.
-        Map<String, Path> logs = AttemptStore.outputsIn(folders);
-        outputs.addAll(store.collect(spec.task(), logs, false, () -> false, (_, _) -> {}));
       }
     } catch (RuntimeException e) {
       boolean isFull = e instanceof AttemptStore.NoRoomHere && how instanceof TaskOutcome.Succeeded;
