@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Brings back the files that a Snakemake job writes without declaring them, such as an index or a
  * benchmark. The job links them into a folder of logs, from which they are moved to their paths.
  *
- * <p>INVARIANT: such a file replaces only the content that its job was given. None goes among the
- * records of a tool, where a repository has its hooks, or the hidden files of the home directory.
+ * <p>INVARIANT: such a file replaces only the content that its job was given. None goes where tools
+ * keep hidden settings that make them run code: into a hidden folder or, unless it is empty, among
+ * the hidden files of the working or home directory.
  *
  * @param folder relative to the working directory
  */
@@ -36,12 +37,12 @@ record SideFiles(String folder) {
   /** The names of the records of tools, as patterns of {@code find}. */
   private static final String RECORDS = ".snakemake* .mycelium* .git __pycache__";
 
-  private static final Pattern IN_RECORDS =
-      Pattern.compile("(?i)(^|/)\\.(snakemake|mycelium|git(/|$))");
+  private static final Pattern OF_A_TOOL =
+      Pattern.compile("(?i)(^|/)\\.(snakemake|mycelium|git$|[^/]*/)");
 
   private static final String SECRETS =
       "*.env .env[._-]* .envrc *.p12 *.pfx .netrc .pgpass .git-credentials .vault-token"
-          + " .condarc .mambarc .npmrc .pypirc .aws .docker .gnupg .kube .ssh";
+          + " .condarc .mambarc .npmrc .pypirc .boto .s3cfg .my.cnf .Renviron";
 
   static SideFiles inNewFolder() {
     return new SideFiles(PREFIX + UUID.randomUUID().toString().substring(0, 8));
@@ -53,8 +54,8 @@ record SideFiles(String folder) {
 
   /**
    * The job's commands, and around them those that collect its files. They leave out the declared
-   * paths, the files without permissions that stand for unsent ones, and likely secrets, since
-   * viewers can read outputs.
+   * paths and the files without permissions that stand for unsent ones. Since viewers can read
+   * outputs, they also leave out likely secrets, and hidden folders, where tools keep their logins.
    */
   String collecting(String script, List<String> declared) {
     String names =
@@ -69,12 +70,12 @@ record SideFiles(String folder) {
             .collect(Collectors.joining());
     return """
       list() {
-        find . \\( %s \\) -prune -o -type f ! -perm 0 "$@" -print 2>/dev/null
+        find . \\( -type d -name '.?*' -o %s \\) -prune -o -type f "$@" -print 2>/dev/null
       }
       secrets() { echo ' PRIVATE KEY-----'; grep -ahs '........' "${MYCELIUM_SECRETS:-/dev/null}"/*; }
       before=$(mktemp) && { echo .; list; :; } >"$before" && (
       %s
-      ) && { list -newer "$before"; list | grep -avxFf "$before"; } | sort -u | while IFS= read -r file; do
+      ) && { list ! -perm 0 -newer "$before"; list ! -perm 0 | grep -avxFf "$before"; } | sort -u | while IFS= read -r file; do
         secrets | grep -aqFf - "$file" || { mkdir -p "%3$s/${file%%/*}" && ln "$file" "%3$s/$file"; } || exit
       done
       """
@@ -104,7 +105,7 @@ record SideFiles(String folder) {
     for (Path name : names) {
       Path target = places.workdir().resolve(name);
       try {
-        requireHarmless(name, places.workdir(), home);
+        requireHarmless(name, top.resolve(name), target.resolveSibling(""), home);
         place(top.resolve(name), target, given.get(target), places.workdir());
       } catch (IOException | RefusedException e) {
         String reason = e instanceof IOException io ? RefusedException.reason(io) : e.getMessage();
@@ -118,19 +119,19 @@ record SideFiles(String folder) {
   }
 
   /** Other programs run what these files say, and a job can forge all that it returns. */
-  private static void requireHarmless(Path name, Path workdir, Path home) throws IOException {
-    if (IN_RECORDS.matcher(name.toString()).find()) {
-      throw new RefusedException("its path is among the records of git, Snakemake or Mycelium");
+  private static void requireHarmless(Path name, Path copy, Path folder, Path home)
+      throws IOException {
+    if (OF_A_TOOL.matcher(name.toString()).find()) {
+      throw new RefusedException(
+          "its path is in a hidden folder, or a record of git, Snakemake or Mycelium");
     }
-    Path folder = workdir;
-    for (Path part : name) {
-      if (part.toString().startsWith(".")
-          && Files.exists(folder)
-          && Files.exists(home)
-          && Files.isSameFile(folder, home)) {
-        throw new RefusedException("a job may write no hidden file of the home directory");
-      }
-      folder = folder.resolve(part);
+    boolean holdsSettings =
+        name.getNameCount() == 1
+            || (Files.exists(folder) && Files.exists(home) && Files.isSameFile(folder, home));
+    if (holdsSettings
+        && String.valueOf(name.getFileName()).startsWith(".")
+        && Files.size(copy) > 0) {
+      throw new RefusedException("a tool could run it as its settings; declare it as an output");
     }
   }
 

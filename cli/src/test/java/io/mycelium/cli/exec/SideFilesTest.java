@@ -69,7 +69,7 @@ final class SideFilesTest {
 
     assertThat(
             run(
-                "sleep 0.05; mkdir -p out .snakemake .mycelium-jobs tool/.git; touch .done out/.index .unsent .snakemake/x .mycelium-jobs/x tool/.git/config"))
+                "sleep 0.05; mkdir -p out .snakemake .mycelium-jobs tool/.git .config; touch .done out/.index .unsent .snakemake/x .mycelium-jobs/x tool/.git/config .config/token"))
         .isZero();
 
     Path top = work.resolve(files.folder());
@@ -78,8 +78,18 @@ final class SideFilesTest {
   }
 
   @Test
+  void anUnsentFile_thatTheJobMakesReadable_isNotCollected() throws Exception {
+    Files.setPosixFilePermissions(write("unsent", ""), Set.of());
+
+    assertThat(run("chmod u+rw unsent; touch new")).isZero();
+
+    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("new");
+  }
+
+  @Test
   void aHiddenFile_goesToItsPath_andToLaterJobs(@TempDir Path copies) throws IOException {
-    returned(".done", "out/.index");
+    returned("out/.index");
+    var _ = write(files.folder() + "/.done", "");
 
     assertThat(files.place(new Places(work), List.of(), HOME)).isEmpty();
 
@@ -90,11 +100,14 @@ final class SideFilesTest {
 
   @Test
   void aHiddenFile_ofAToolOrAHomeDirectory_staysInItsFolder() throws IOException {
-    returned(".mycelium-jobs/a.ended", ".snakemake/x", "sub/.git/config", "sub/.GIT/hooks/x");
-    assertThat(files.place(new Places(work), List.of(), HOME)).hasSize(4);
+    returned(".mycelium-jobs/a.ended", ".snakemake/x", "sub/.git/config", "sub/.GIT");
+    returned(".venv/bin/git", ".Rprofile");
+    assertThat(files.place(new Places(work), List.of(), HOME)).hasSize(6);
 
-    returned(".ssh/config", ".profile", "out/.index");
-    assertThat(files.place(new Places(work), List.of(), work)).hasSize(6);
+    returned("ada/.profile", "out/.index");
+    Path home = Files.createDirectory(work.resolve("ada"));
+    assertThat(files.place(new Places(work), List.of(), home)).hasSize(7);
+    Files.delete(home);
 
     assertThat(work.toFile().list()).containsExactlyInAnyOrder(".mycelium-jobs", "out");
     assertThat(work.resolve(".mycelium-jobs/a.ended")).doesNotExist();

@@ -177,6 +177,29 @@ final class EnginesEndToEnd {
   }
 
   @Test
+  void snakemake_getsTheHiddenFilesOfItsJobs() throws Exception {
+    terminal.run(
+        "hidden",
+        QUICKLY
+            + """
+            echo mine >.mine
+            cat >Snakefile <<'END'
+            rule b:
+                input: "out/a"
+                output: "b"
+                shell: "cat out/.index >{output}"
+            rule a:
+                output: "out/a"
+                shell: "echo index >out/.index; touch .done .mine {output}"
+            END
+            mycelium engine snakemake-profile profile
+            snakemake --profile profile
+            test -f .done
+            test "$(cat out/.index .mine b | xargs)" = 'index mine index'
+            """);
+  }
+
+  @Test
   void status_outlastsAFailedList_andCromwellEndsAJobOnlyAtItsEnd() throws Exception {
     String checkAlive = cromwellConfiguration().split("check-alive = \"", 2)[1].split("\"\n", 2)[0];
     HttpServer node =
