@@ -143,6 +143,8 @@ final class ItemsEndToEnd {
     done("%s --job %s %s --detach".formatted(stateless(items(job, scripts)), job, option));
 
     awaitLog(slow);
+    assertThat(refused("task cancel job.%s.500".formatted(job)))
+        .contains("shortly before it starts", "job items " + job);
     done("task cancel " + slow);
     assertThat(refused("job status %s --wait".formatted(job)))
         .contains("90 of 92 succeeded, 2 failed", "| why");

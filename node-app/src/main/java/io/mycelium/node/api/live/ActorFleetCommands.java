@@ -403,10 +403,18 @@ final class ActorFleetCommands implements FleetCommands {
               },
               text);
       case TaskReply.Unknown(var id) ->
-          refused(Outcome.Reason.NOT_FOUND, "there is no task '%s'".formatted(task));
+          refused(
+              Outcome.Reason.NOT_FOUND, "there is no task '%s'%s".formatted(task, whyNot(task)));
       case TaskReply.Description description ->
           throw new IllegalStateException("a command was answered with a description");
     };
+  }
+
+  private static String whyNot(TaskId task) {
+    return TaskOrigin.claimedBy(task) instanceof TaskOrigin.Item item
+        ? "; an item gets its task shortly before it starts: see 'mycelium job items %s'"
+            .formatted(item.job())
+        : "";
   }
 
   @Override
