@@ -3,10 +3,12 @@ package io.mycelium.cli.bundle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.distribution.ignore.IgnoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class IgnoreRulesTest {
@@ -65,6 +67,23 @@ final class IgnoreRulesTest {
     Files.delete(file);
     Files.createDirectory(file);
     assertThatThrownBy(() -> ignores(".env")).hasMessageContaining(file + " is neither a file");
+  }
+
+  @Test
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void manyStars_areNotTriedInEveryCombination() throws IOException {
+    Files.writeString(
+        top.resolve(IgnoreRules.FILE), "*a".repeat(20) + "b\n" + "**/a/".repeat(20) + "b");
+
+    assertThat(ignores("a".repeat(60))).isFalse();
+    assertThat(ignores("a".repeat(60) + "b")).isTrue();
+    assertThat(ignores("a/".repeat(60) + "c")).isFalse();
+    assertThat(ignores("a/".repeat(60) + "b")).isTrue();
+  }
+
+  @Test
+  void remedy_forANameThatEndsWithASpace_escapesIt() {
+    assertThat(IgnoreFiles.remedy(top, "a b ")).contains("'/a b\\ ' leaves it out");
   }
 
   @Test

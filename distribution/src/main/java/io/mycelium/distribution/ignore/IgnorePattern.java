@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param negated whether the line includes again what an earlier one has excluded
  * @param namesFiles whether its last part is more than stars
  */
-record IgnorePattern(
+public record IgnorePattern(
     Pattern regex, boolean anchored, boolean foldersOnly, boolean negated, boolean namesFiles) {
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:([^\\]]*):]");
   private static final Map<String, String> CLASSES =
@@ -52,7 +52,14 @@ record IgnorePattern(
 
   /** The pattern that matches only this path. */
   static String quote(String path) {
-    return path.replaceAll("[*?\\[\\\\]", "\\\\$0");
+    return path.replaceAll("[*?\\[\\\\]| \\z", "\\\\$0");
+  }
+
+  /** Whether a glob of the shell matches a file's name. A malformed one matches none. */
+  public static boolean matchesName(String glob, String name) {
+    return regex(glob)
+        .filter(regex -> Pattern.compile(regex, Pattern.DOTALL).matcher(name).matches())
+        .isPresent();
   }
 
   boolean matches(String path, boolean isFolder) {
@@ -71,8 +78,12 @@ record IgnorePattern(
     return line.substring(0, end);
   }
 
+  /**
+   * Each star begins an atomic group that lasts until the next, and so does each {@code **} around
+   * those. The first match of a group is as good as any, and trying all takes exponential time.
+   */
   private static Optional<String> regex(String glob) {
-    StringBuilder regex = new StringBuilder();
+    StringBuilder regex = new StringBuilder("(?>(?>");
     int at = 0;
     while (at >= 0 && at < glob.length()) {
       at =
@@ -86,7 +97,7 @@ record IgnorePattern(
             default -> literal(glob, at, regex);
           };
     }
-    return at < 0 ? Optional.empty() : Optional.of(regex.toString());
+    return at < 0 ? Optional.empty() : Optional.of(regex + "\\z))");
   }
 
   /** This and the next two translate one element, and return its end, or -1 if it is malformed. */
@@ -97,10 +108,10 @@ record IgnorePattern(
     }
     boolean deep = end - start > 1 && (start == 0 || glob.charAt(start - 1) == '/');
     if (deep && glob.startsWith("/", end)) {
-      regex.append("(?:.*/)?");
+      regex.append("))(?>(?:.*?/)??(?>");
       return end + 1;
     }
-    regex.append(deep && end == glob.length() ? ".*" : "[^/]*");
+    regex.append(deep && end == glob.length() ? ")(?>.*" : ")(?>[^/]*?");
     return end;
   }
 
