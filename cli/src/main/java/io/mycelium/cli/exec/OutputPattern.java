@@ -1,10 +1,9 @@
 package io.mycelium.cli.exec;
 
+import io.mycelium.distribution.ignore.IgnorePattern;
 import io.mycelium.fleet.operator.RefusedException;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.IntStream;
 
 /**
@@ -61,13 +60,6 @@ record OutputPattern(Path base, Path rest) {
     if (name.toString().startsWith(".") && !glob.toString().startsWith(".")) {
       return false;
     }
-    try {
-      return glob.equals(name)
-          || FileSystems.getDefault()
-              .getPathMatcher("glob:" + glob.toString().replaceAll("[{}]", "\\\\$0"))
-              .matches(name);
-    } catch (PatternSyntaxException _) {
-      return false;
-    }
+    return glob.equals(name) || IgnorePattern.matchesName(glob.toString(), name.toString());
   }
 }

@@ -1,6 +1,7 @@
 package io.mycelium.cli.exec;
 
 import io.mycelium.fleet.operator.RefusedException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -8,10 +9,10 @@ import java.util.regex.Pattern;
 
 /** Converts between local paths and the names of a command's files in the fleet. Does no I/O. */
 record Places(Path workdir) {
-  private static final Pattern NAME = Pattern.compile("(work|root)(\\+x)?/(.+)");
+  private static final Pattern NAME = Pattern.compile("(?s)(work|root)(\\+x)?/(.+)");
 
   private static final Pattern OF_THE_SANDBOX =
-      Pattern.compile("(/(usr|s?bin|lib(32|64|x32)?|etc|proc|sys|dev|mycelium|opt/env))(/.*)?");
+      Pattern.compile("(?s)(/(usr|s?bin|lib(32|64|x32)?|etc|proc|sys|dev|mycelium|opt/env))(/.*)?");
 
   Places {
     requireFree(workdir, "the working directory");
@@ -22,7 +23,16 @@ record Places(Path workdir) {
     if (path.isEmpty()) {
       throw new RefusedException(role + " is empty; name a file or a folder");
     }
-    return requireFree(workdir.resolve(path).normalize(), role);
+    return requireFree(below(workdir, path, role).normalize(), role);
+  }
+
+  private static Path below(Path folder, String path, String role) {
+    try {
+      return folder.resolve(path);
+    } catch (InvalidPathException e) {
+      throw new RefusedException(
+          "%s %s is no path on this machine: %s".formatted(role, path, e.getReason()), e);
+    }
   }
 
   static boolean isOfTheSandbox(Path path) {
@@ -60,11 +70,11 @@ record Places(Path workdir) {
   /** The path that a name stands for; empty for other names, and for one with a dot as a part. */
   Optional<Path> path(String name) {
     Matcher parts = NAME.matcher(name);
-    if (!parts.matches() || ("/" + parts.group(3) + "/").matches(".*/\\.{0,2}/.*")) {
+    if (!parts.matches() || ("/" + parts.group(3) + "/").matches("(?s).*/\\.{0,2}/.*")) {
       return Optional.empty();
     }
     return Optional.of(
-        (parts.group(1).equals("work") ? workdir : Path.of("/")).resolve(parts.group(3)));
+        below(parts.group(1).equals("work") ? workdir : Path.of("/"), parts.group(3), "the file"));
   }
 
   static boolean isExecutable(String name) {

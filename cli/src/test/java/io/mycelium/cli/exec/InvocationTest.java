@@ -9,6 +9,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,8 +44,11 @@ final class InvocationTest {
     "d/e, d, false",
     "x[1], x[1], true",
     "x[1], x1, true",
+    "x[[:digit:]], x1, true",
+    "*a*a*a*a*a*a*a*a*a*a*a*a*a*a*a*ab, aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa, false",
     "{a}, a, false"
   })
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void pattern_coversWhatTheShellMatches(String pattern, String path, boolean covers) {
     assertThat(OutputPattern.of(pattern, PLACES).covers(PLACES.workdir().resolve(path)))
         .isEqualTo(covers);
@@ -52,10 +56,29 @@ final class InvocationTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", ".", "a/../b", "**/x", "/home", "/usr/x", "/mycelium/outputs", "a\nb"})
+      strings = {
+        "",
+        ".",
+        "a/../b",
+        "**/x",
+        "/home",
+        "/usr/x",
+        "/mycelium/outputs",
+        "a\nb",
+        "a\0b",
+        "/usr/\u2028"
+      })
   void pattern_thatHasNoPlaceOfItsOwn_isRefused(String pattern) {
     assertThatThrownBy(() -> OutputPattern.of(pattern, PLACES))
         .isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void name_withALineSeparator_isAPath_andOneWithANulIsRefused() {
+    assertThat(PLACES.path("work/a\u2028b").map(Path::toString))
+        .contains("/home/ada/a[1]/a\u2028b");
+    assertThat(PLACES.path("work/\u2028/../../b")).isEmpty();
+    assertThatThrownBy(() -> PLACES.path("work/a\0b")).isInstanceOf(RefusedException.class);
   }
 
   @Test
