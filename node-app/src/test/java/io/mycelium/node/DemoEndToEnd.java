@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demo as a newcomer runs it: the main job, on a fleet of three processes of its own. */
+/** The demo as a newcomer runs it: the main job, on a fleet of four processes of its own. */
 @Tag("slow")
 final class DemoEndToEnd {
-  private static final int STEPS = 23;
+  private static final int STEPS = 24;
 
   @TempDir private Path temp;
 
@@ -37,7 +37,16 @@ final class DemoEndToEnd {
     String said = Files.readString(output);
     assertThat(said)
         .contains("All steps of the demo passed.")
-        .containsSubsequence("4 ran, 0 reused", "0 ran, 4 reused")
+        .containsSubsequence(
+            "third node: from both peers",
+            "a node counts a component's users",
+            "an idle component is unloaded",
+            "became a dynamic sclerotium",
+            "rhizomorph -> dynamic-sclerotium",
+            "a script is published",
+            "4 ran, 0 reused",
+            "0 ran, 4 reused")
+        .containsPattern("node-\\d/network-services .* active +1 +2 ")
         .containsPattern("node-\\d preloaded network-services@")
         .containsPattern("\\d{8,} bytes came from the source, and 0 from 0 peers")
         .containsPattern(" 0 bytes came from the source, and \\d{8,} from 1 peer")

@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** A program counts on each node, and goes on with the next number after its node was killed. */
+/** A program counts on a node, and goes on with the next number after its node was killed. */
 final class Counting {
+  private static final String TASK = "counting";
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static final String COMPONENT =
@@ -31,51 +32,48 @@ final class Counting {
     this.folder = places.work().resolve("counter");
   }
 
-  /** Every node gets a counter, since the fleet chooses the node that is killed later. */
-  Map<String, Object> start() throws IOException {
+  /** Returns once the program has printed a number. */
+  void start(String node) throws IOException {
     Files.writeString(Files.createDirectory(folder).resolve(ProgramFolder.FILE), COMPONENT);
     shell.run("publish", folder.toString());
-    for (String node : MainJob.NODES) {
-      shell.run(
-          "task submit --id %s --component counter --operation count --on %s --lost-after 5min"
-              .formatted(task(node), node)
-              .split(" "));
-    }
-    return Map.of("programs", MainJob.NODES.size());
+    shell.run(
+        "task submit --id %s --component counter --operation count --on %s --lost-after 5min"
+            .formatted(TASK, node)
+            .split(" "));
+    var _ = awaitOtherThan(0);
+    shell.say("This program counts the seconds on %s. A later step returns to it.".formatted(node));
   }
 
   Map<String, Object> goesOn(String node) {
-    boolean isUnconfined = shell.node(node).facts(NodeFacts.Unconfined.class).unconfined();
-    int before = count(node);
-    int after =
-        shell.await(
-            "the next number on " + node,
-            LIMIT,
-            () -> Optional.of(count(node)).filter(count -> count > 0 && count != before));
-    long attempt =
-        Answers.facts(shell.json("describe", "tasks", task(node)), TaskStatusFacts.Summary.class)
-            .attempt();
-    MainJob.NODES.forEach(each -> shell.run("task", "cancel", task(each)));
-    if (isUnconfined) {
-      shell.say("This machine has no sandbox, so the program did not go on: it started again.");
+    if (shell.node(node).facts(NodeFacts.Unconfined.class).unconfined()) {
+      shell.run("task", "cancel", TASK);
+      shell.say("This machine has no sandbox, so the program has ended with its node.");
       return Map.of(Report.SKIPPED, "it needs bubblewrap");
     }
+    int after = awaitOtherThan(count());
+    long attempt =
+        Answers.facts(shell.json("describe", "tasks", TASK), TaskStatusFacts.Summary.class)
+            .attempt();
+    shell.run("task", "cancel", TASK);
     StepFailedException.require(attempt == 1, "the program is in attempt " + attempt);
     shell.say("The same process on %s went on with the number %d.".formatted(node, after));
     return Map.of("attempt", attempt);
   }
 
-  /** The last number in the log of the node's counter, or 0. */
-  private int count(String node) {
+  private int awaitOtherThan(int before) {
+    return shell.await(
+        "the program's next number",
+        LIMIT,
+        () -> Optional.of(count()).filter(count -> count > 0 && count != before));
+  }
+
+  /** The last number in the program's log, or 0. */
+  private int count() {
     return shell
-        .output("task", "logs", task(node))
+        .output("task", "logs", TASK)
         .lines()
         .filter(line -> line.matches("\\d+"))
         .mapToInt(Integer::parseInt)
         .reduce(0, (_, later) -> later);
-  }
-
-  private static String task(String node) {
-    return "count-on-" + node;
   }
 }

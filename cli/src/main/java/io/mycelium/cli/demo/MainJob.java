@@ -23,7 +23,7 @@ final class MainJob {
   record Places(Path home, Path work, Path fleet, String journal) {}
 
   /** The nodes of the demo's fleet. */
-  static final List<String> NODES = List.of("node-1", "node-2", "node-3");
+  static final List<String> NODES = List.of("node-1", "node-2", "node-3", "node-4");
 
   private static final Duration GOSSIP_LIMIT = Duration.ofSeconds(20);
 
@@ -59,8 +59,13 @@ final class MainJob {
   }
 
   void run() {
+    sourceDesign();
+    furtherFeatures();
+  }
+
+  private void sourceDesign() {
     step(
-        "three nodes form a fleet",
+        "four nodes form a fleet",
         "Each node is a JVM on this machine, and starts without any component.",
         publishing::found);
     step(
@@ -87,7 +92,46 @@ final class MainJob {
         "second use: a memory hit",
         "A loaded component serves further tasks at once.",
         using::searchTwice);
-    // The next three steps run while text-search has to stay idle for its unload.
+    step(
+        "a node counts a component's users",
+        "Each task holds a lease, and the component stays loaded while it has one.",
+        surviving::users);
+    step(
+        "an idle component is unloaded",
+        "The node gets its memory back once no task uses text-search.",
+        using::unloads);
+    step(
+        "kill -9: the task moves to another node",
+        "A task in Java dies with its node, and the fleet starts it again elsewhere.",
+        () -> surviving.killedNode(counting));
+    step(
+        "a rhizomorph is promoted",
+        "The dead node was one of three sclerotia, which coordinate the fleet. The fourth node takes its role.",
+        surviving::promotion);
+    step(
+        "the event log is replayed",
+        "The log shows the nodes, leases and tasks before the death, and what has changed since.",
+        surviving::replay);
+  }
+
+  private void furtherFeatures() {
+    step(
+        "configuration reaches the other nodes",
+        "A value that is set through one node is in force on the others.",
+        () -> using.configures(surviving.killed()));
+    step(
+        "a flipped bit is refused",
+        "A bundle that has changed since it was signed can't be published.",
+        attacks::flippedBit);
+    step(
+        "an unknown signer is refused",
+        "A valid signature is not enough: the root key must have allowed the signer.",
+        attacks::stranger);
+    step(
+        "a corrupt peer is identified",
+        "A node notices a damaged download, names its sender, and fetches it elsewhere.",
+        attacks::lyingPeer);
+    // The next steps run while the killed node starts, and network-services awaits its removal.
     step(
         "a script is published, and run on an uploaded file",
         "Your own work needs only a folder with a component.yaml.",
@@ -101,49 +145,17 @@ final class MainJob {
         "A small signed file shows an outsider how the result was made.",
         reusing::attested);
     step(
-        "an idle component is unloaded",
-        "The node gets its memory back once no task uses text-search.",
-        using::unloads);
-    step(
-        "configuration reaches all nodes",
-        "A value that is set through one node is in force on the others.",
-        using::configures);
-    step(
-        "a service wakes from zero replicas",
-        "The first request starts a replica, which stops again when it is idle.",
-        waking::fromZero);
-    step(
-        "a program starts on each node",
-        "Each counts the seconds. One of the nodes will soon be killed.",
-        counting::start);
-    step(
-        "a flipped bit is refused",
-        "A bundle that has changed since it was signed can't be published.",
-        attacks::flippedBit);
-    step(
-        "an unknown signer is refused",
-        "A valid signature is not enough: the root key must have allowed the signer.",
-        attacks::stranger);
-    step(
-        "a corrupt peer is identified",
-        "A node notices a damaged download, names its sender, and fetches it elsewhere.",
-        attacks::lyingPeer);
-    step(
-        "kill -9: the task moves to another node",
-        "A task in Java dies with its node, and the fleet starts it again elsewhere.",
-        surviving::killedNode);
-    step(
         "the node comes back",
-        "The warden, which supervises this machine's nodes, starts it again.",
+        "The warden, which supervises this machine's nodes, has started it again.",
         surviving::nodeReturns);
     step(
         "its program goes on",
         "A program in the sandbox is paused while its node is away, and loses no work.",
         () -> counting.goesOn(surviving.killed()));
     step(
-        "a node is demoted and promoted",
-        "Sclerotia are the nodes that coordinate the fleet. Another node can take that role.",
-        surviving::promotion);
+        "a service wakes from zero replicas",
+        "An idle service has no replica, and the first request starts one.",
+        waking::fromZero);
     step(
         "retention removes the files",
         "Nodes delete a component from their disks when it has not been used for a while.",

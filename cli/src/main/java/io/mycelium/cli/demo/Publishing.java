@@ -17,13 +17,15 @@ final class Publishing {
   private static final long MIN_LARGE_BYTES = 32L << 20;
 
   /**
-   * Short times, so that an idle component is unloaded, and the unload verified, during the demo.
-   * The demo runs only its own programs, so it also works without the sandbox.
+   * Short times, so that the demo sees an unload, its verification and a promotion. The role then
+   * stays where it is. The demo runs only its own programs, so it also works without the sandbox.
    */
   private static final String OPERATOR_FILE =
       """
       mycelium.instance.idle-grace = 5s
       mycelium.unload.collection-interval = 1s
+      mycelium.promotion.replace-after = 2s
+      mycelium.promotion.settle = 1h
       mycelium.cache.retain.min-copies = 0
       mycelium.programs.sandbox = auto
       mycelium.programs.sandbox = ${?MYCELIUM_PROGRAMS_SANDBOX}
@@ -40,7 +42,7 @@ final class Publishing {
   Map<String, Object> found() throws IOException {
     Files.createDirectories(places.fleet());
     Files.writeString(places.fleet().resolve("mycelium.conf"), OPERATOR_FILE);
-    List<String> start = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
+    List<String> start = new ArrayList<>(List.of("up", "--nodes", "4", "--detach"));
     if (!places.journal().isEmpty()) {
       // The demo prints its commands, and must leave a password out.
       String address = JournalSetup.settings(places.fleet(), places.journal()).toString();
@@ -53,7 +55,7 @@ final class Publishing {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("nodes", nodes.size());
     long up = nodes.stream().filter(node -> node.summary().state().equals("up")).count();
-    StepFailedException.require(up == 3, "3 nodes should be up, %d are".formatted(up));
+    StepFailedException.require(up == 4, "4 nodes should be up, %d are".formatted(up));
     shell.run("get", "nodes").lines().forEach(shell::say);
     if (nodes.stream().anyMatch(node -> node.facts(NodeFacts.Unconfined.class).unconfined())) {
       shell.say("This machine has no sandbox, so the demo's own programs run unconfined.");

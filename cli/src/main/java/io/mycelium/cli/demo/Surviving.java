@@ -2,7 +2,6 @@ package io.mycelium.cli.demo;
 
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.ListedNode;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.routes.AuditApi.EventFacts.Sealed;
 import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.fleet.routes.NodesApi.NodeRoleFacts;
@@ -20,70 +19,83 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The steps of a node's death, a change of roles, retention and the event log. */
+/** The steps of leases, a node's death, a promotion, retention and the event log. */
 final class Surviving {
   private static final String TASK = "survivor";
+  private static final String VISITOR = "visitor";
   private static final String SERVICES = "network-services";
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int SAMPLES = 12;
-  private static final int SAMPLE_EVERY_MS = 500;
 
   private final Shell shell;
   private final MainJob.Places places;
   private String killed = "";
+  private Instant died = Instant.EPOCH;
 
   Surviving(Shell shell, MainJob.Places places) {
     this.shell = shell;
     this.places = places;
   }
 
-  Map<String, Object> killedNode() throws IOException {
-    Path input = places.work().resolve("watch.json");
-    Files.writeString(input, Json.write(Map.of("intervalMs", SAMPLE_EVERY_MS, "samples", SAMPLES)));
-    shell.run(
-        "task",
-        "submit",
-        "--id",
-        TASK,
-        "--kind",
-        "network-coordination",
-        "--operation",
-        "monitor.watch",
-        "--input",
-        "@" + input);
-    String victim =
+  /** Leaves one task running on a sclerotium, for the node's death. */
+  Map<String, Object> users() {
+    // Later steps need the first two nodes.
+    String node = nodesOfKind("dedicated-sclerotium").sorted().toList().getLast();
+    String before = MainJob.holdings(shell, node, node);
+    watch(VISITOR, "--on", node);
+    showLeases(node, 1);
+    // A task with --on could not move. Placement prefers the node that has the bundle.
+    MainJob.awaitGossip(shell, node, before);
+    watch(TASK);
+    showLeases(node, 2);
+    shell.run("task", "cancel", VISITOR);
+    showLeases(node, 1);
+    killed = node;
+    return Map.of("leases", "1, 2, 1");
+  }
+
+  private Stream<String> nodesOfKind(String kind) {
+    return shell.nodes().stream()
+        .filter(node -> node.summary().kind().equals(kind))
+        .map(ListedNode::label);
+  }
+
+  private void watch(String task, String... options) {
+    String submit = "task submit --kind network-coordination --operation monitor.watch --id ";
+    shell.run((submit + task + " " + String.join(" ", options)).split(" "));
+    shell.output("wait", "task", task, "--for", "state=running");
+  }
+
+  private void showLeases(String node, int leases) {
+    shell.output("wait", "instance", node + "/" + SERVICES, "--for", "leases=" + leases);
+    shell.run("get", "instances", "--component", SERVICES).lines().forEach(shell::say);
+  }
+
+  Map<String, Object> killedNode(Counting counting) throws IOException {
+    counting.start(killed);
+    String victim = task().node();
+    shell.run("node-process", "hold", killed);
+    died = InstantSource.system().instant().truncatedTo(ChronoUnit.MILLIS);
+    shell.run("node-process", "kill", killed);
+    TaskStatusFacts.Summary moved =
         shell.await(
-            "the first samples of the task",
+            "the task on another node",
             LIMIT,
             () ->
                 Optional.of(task())
-                    .filter(task -> task.state().equals("running") && task.progress() > 0)
-                    .map(TaskStatusFacts.Summary::node));
-    killed = shell.node(victim).label();
-    shell.run("node-process", "hold", killed);
-    Instant died = InstantSource.system().instant();
-    shell.run("node-process", "kill", killed);
-    TaskStatusFacts.Summary ended =
-        shell.await(
-            "the success of the task elsewhere",
-            LIMIT,
-            () -> Optional.of(task()).filter(task -> task.state().equals("succeeded")));
-    long attempt = ended.attempt();
-    List<Sealed> placed =
+                    .filter(task -> task.state().equals("running") && !task.node().equals(victim)));
+    Instant again =
         shell.events("Task|" + TASK).stream()
             .filter(event -> event.type().equals("task.placed"))
-            .toList();
-    String elsewhere = Payloads.of(placed.getLast(), Payloads.Placed.class).node();
-    StepFailedException.require(
-        attempt > 1 && !elsewhere.equals(victim),
-        "attempt %d succeeded on %s".formatted(attempt, elsewhere));
-    Instant again = placed.get(1).at();
+            .toList()
+            .get(1)
+            .at();
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("killed", killed);
     figures.put("placed-again-after-ms", Duration.between(died, again).toMillis());
-    figures.put("attempt", attempt);
-    figures.put("succeeded-on", shell.node(elsewhere).label());
+    figures.put("attempt", moved.attempt());
+    figures.put("runs-on", shell.node(moved.node()).label());
     return figures;
   }
 
@@ -96,8 +108,32 @@ final class Surviving {
     return Answers.facts(shell.json("describe", "tasks", TASK), TaskStatusFacts.Summary.class);
   }
 
-  Map<String, Object> nodeReturns() {
+  Map<String, Object> promotion() {
+    String node =
+        shell.await(
+            "a promotion",
+            LIMIT,
+            () -> nodesOfKind("dynamic-sclerotium").filter(name -> role(name).witness()).findAny());
+    shell.run("audit", "why", "node", node).lines().forEach(shell::say);
+    Map<String, Object> figures = new LinkedHashMap<>();
+    figures.put("promoted", node);
+    figures.put("term", role(node).term());
+    return figures;
+  }
+
+  Map<String, Object> replay() {
+    shell.run("audit", "at", died.toString()).lines().forEach(shell::say);
+    String changes = shell.run("audit", "diff", died.toString(), "now");
+    changes.lines().forEach(shell::say);
+    StepFailedException.require(
+        changes.contains("up -> lost") && changes.contains("rhizomorph -> dynamic-sclerotium"),
+        "the replay lacks the death or the promotion");
+    shell.run("task", "cancel", TASK);
     shell.run("node-process", "release", killed);
+    return Map.of("changes", changes.lines().count() - 1);
+  }
+
+  Map<String, Object> nodeReturns() {
     long incarnation =
         shell.await(
             killed + " to be up again",
@@ -110,27 +146,6 @@ final class Surviving {
                     .map(NodeFacts.Summary::incarnation)
                     .findFirst());
     return Map.of("incarnation", incarnation);
-  }
-
-  /** The fleet has no fourth node, so one of the three gives the role up and earns it again. */
-  Map<String, Object> promotion() {
-    // The node that has just come back has not run long enough to be ready.
-    String node =
-        MainJob.NODES.stream().filter(name -> !name.equals(killed)).findFirst().orElseThrow();
-    shell.say(shell.run("node", "demote", node).strip());
-    shell.refused("node", "demote", killed);
-    shell.await(
-        node + " to be ready", LIMIT, () -> Optional.of(role(node)).filter(NodeRoleFacts::ready));
-    shell.say(shell.run("node", "promote", node).strip());
-    shell.run("audit", "why", "node", node).lines().forEach(shell::say);
-    NodeRoleFacts role = role(node);
-    StepFailedException.require(
-        role.kind().equals("dynamic-sclerotium") && role.witness(),
-        "%s is %s".formatted(node, role));
-    Map<String, Object> figures = new LinkedHashMap<>();
-    figures.put("promoted", node);
-    figures.put("term", role.term());
-    return figures;
   }
 
   private NodeRoleFacts role(String node) {

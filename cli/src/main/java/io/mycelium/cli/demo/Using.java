@@ -169,7 +169,7 @@ final class Using {
     return last;
   }
 
-  Map<String, Object> configures() throws IOException {
+  Map<String, Object> configures(String absent) throws IOException {
     String services = "network-services";
     Path settings = places.work().resolve("settings.json");
     Files.writeString(settings, Json.write(Map.of("settings", Map.of("retention.days", 30))));
@@ -191,7 +191,7 @@ final class Using {
     JsonNode written =
         Shell.parse(Answers.facts(Shell.parse(task), TaskStatusFacts.Result.class).result());
     long revision = written.path("revision").asLong();
-    for (String node : List.of("node-2", "node-3")) {
+    for (String node : MainJob.NODES.stream().skip(1).filter(is -> !is.equals(absent)).toList()) {
       JsonNode effective = task(services, "config.effective", node);
       StepFailedException.require(
           effective.path("revision").asLong() == revision

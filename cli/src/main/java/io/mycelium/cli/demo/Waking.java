@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A service without replicas starts one for its first request, and stops it when it is idle. */
+/** A service without replicas starts one for its first request. */
 final class Waking {
   private static final String PAGE = "Hello from a service!";
   private static final int ANSWER_LIMIT_MS = 60_000;
@@ -47,19 +47,14 @@ final class Waking {
         ("service add web --component site --operation serve --replicas 0..2 --idle 2s --port "
                 + port)
             .split(" "));
-    awaitIdle();
+    shell.run("wait", "service", "web", "--for", "state=idle");
+    shell.run("get", "services").lines().forEach(shell::say);
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("first-answer-ms", get(port));
     figures.put("second-answer-ms", get(port));
     shell.run("get", "services").lines().forEach(shell::say);
-    awaitIdle();
     shell.run("service", "remove", "web");
     return figures;
-  }
-
-  private void awaitIdle() {
-    shell.run("wait", "service", "web", "--for", "state=idle");
-    shell.run("get", "services").lines().forEach(shell::say);
   }
 
   /** Returns the milliseconds until the page has come. */
