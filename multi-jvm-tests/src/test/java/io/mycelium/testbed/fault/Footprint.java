@@ -27,7 +27,7 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
           Map.entry("descriptors", 16L),
           Map.entry("files KiB", 1_024L),
           Map.entry("logs KiB", 4_096L),
-          Map.entry("outputs KiB", 1_024L),
+          Map.entry("outputs KiB", 4_096L),
           Map.entry("views KiB", 16_384L),
           Map.entry("Raft KiB", 8_192L),
           Map.entry("journal KiB", 32_768L),

@@ -69,6 +69,8 @@ final class SoakEndToEnd {
       RaftCounters.install(fleet);
       ImagePipeline.install(fleet);
       LongPrograms.install(fleet);
+      ShortJobs.install(fleet);
+      UnsignedCommands.install(fleet);
       WebService.install(fleet);
       new WebService(fleet).awaitWhole();
     }

@@ -10,6 +10,8 @@ import io.mycelium.testbed.HostInternals;
 import io.mycelium.testbed.RandomFaults;
 import io.mycelium.testbed.consensus.RaftCounters;
 import io.mycelium.testbed.support.Ticks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,8 +40,9 @@ final class SoakPart {
   private final SoakProgress earlier;
   private final int number;
   private final int spared;
-
   private final Path folder;
+  private final ShortJobs shortJobs;
+  private final UnsignedCommands commands;
 
   SoakPart(HostFleet fleet, SoakProgress earlier) {
     this.fleet = fleet;
@@ -47,10 +50,12 @@ final class SoakPart {
     this.number = earlier.parts().size() + 1;
     this.spared = number % fleet.nodes().size();
     this.folder = fleet.work().resolve("part-" + number);
+    this.shortJobs = new ShortJobs(fleet, folder, "part-%d-short-".formatted(number));
+    this.commands = new UnsignedCommands(fleet, folder, "part-%d-exec-".formatted(number));
   }
 
   /** Runs this many faults, rounded up to whole rounds, but begins no round after that time. */
-  SoakProgress run(int faults, Instant lastRound) {
+  SoakProgress run(int faults, Instant lastRound) throws IOException {
     report("begins, with seed %d and logs in %s".formatted(earlier.seed(), fleet.work()));
     int rounds = Math.ceilDiv(faults, FAULTS_PER_ROUND);
     Ticks ticks = Ticks.in(folder);
@@ -84,6 +89,9 @@ final class SoakPart {
     report("has a whole service and Raft group");
     Map<String, Number> load = new TreeMap<>(programs.stopAndJudge());
     report("has ended its long programs: " + load);
+    load.putAll(shortJobs.judge());
+    load.putAll(commands.judge(tasks.acknowledged()));
+    report("has the outputs of its short items and commands: " + load);
     var _ = job.awaitEnd();
     judge(pipeline);
     // Before the checkers, which wake every task's entity.
@@ -139,10 +147,23 @@ final class SoakPart {
     for (var round :
         HostInternals.isOnPostgres(fleet) ? HostInternals.strikingTheStore(plan) : plan) {
       if (done.isEmpty() || done.getLast().until().isBefore(lastRound)) {
+        startShortWork(done.size());
         done.addAll(RandomFaults.run(fleet, List.of(round), _ -> report("runs " + round)));
       }
     }
     return done;
+  }
+
+  /** This work ends within seconds, so it begins just before the faults of a round. */
+  private void startShortWork(int round) {
+    try {
+      commands.start();
+      if (round % 2 == 0) {
+        shortJobs.start();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Footprint awaitFootprint(Footprint before) {
