@@ -28,6 +28,8 @@ IGNORE_CASES = (
     ("*.txt;!k.txt", "a.txt", "d/k.txt"),
     ("d;!d/k", "d/k", "k"),
     ("caf\u00e9", "cafe\u0301", "cafe"),
+    ("*a" * 20 + "*b", "a" * 20 + "b", "a" * 100),
+    ("**/a/" * 20 + "b", "a/" * 20 + "b", "a/" * 60 + "c"),
 )
 
 
@@ -79,6 +81,11 @@ class InputTest(unittest.TestCase):
         self.assertEqual(list(task_inputs(folder / ".env")), [".env"])
         (folder / ".myceliumignore").write_text("/.env\n!/id\n.npmrc")
         self.assertEqual(list(task_inputs(folder)), ["old/b.txt", "old/id"])
+
+    def test_proposed_line_matches_a_name_that_ends_with_a_space(self):
+        (self.top / "old/id ").write_text("-----BEGIN EC PRIVATE KEY-----\n" + "A" * 64)
+        with self.assertRaisesRegex(RefusedError, r"'!/id\\ ' allows"):
+            task_inputs(self.top / "old")
 
     def test_env_file_with_a_name_is_refused_unless_it_is_an_example(self):
         folder = self.top / "old"

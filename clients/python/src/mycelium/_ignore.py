@@ -1,5 +1,6 @@
 """The .myceliumignore files of a folder, which have the syntax and the rules of .gitignore."""
 
+import itertools
 import re
 import unicodedata
 from collections.abc import Iterator
@@ -30,7 +31,7 @@ _ELEMENT = re.compile(
     r"|\[(?P<negated>[!^]|(?![!^]))(?P<members>\]?(?:\[:[^\]]*:\]|\\.|[^\]\\])*)(?<!\[)\]"
     r"|\\(?P<escaped>.)|(?P<plain>[^\[\\])|(?P<malformed>.)"
 )
-_WILDCARDS = {"folders": "(?:.*/)?", "rest": ".*", "stars": "[^/]*", "one": "[^/]"}
+_STARS = {"rest": ".*", "stars": "[^/]*?"}
 _MEMBER = re.compile(r"\[:([^\]]*):\]|\\?(.)(?:-\\?(.))?")
 _NOTHING = "(?!)"
 
@@ -92,7 +93,7 @@ def _read(file: Path) -> list[_Line]:
 def _parse(line: str) -> _Line:
     trimmed = re.sub(r"(\\.)| +$", r"\1", line)
     glob = trimmed.removeprefix("!").removesuffix("/")
-    regex = "".join(_translate(element) for element in _ELEMENT.finditer(glob.removeprefix("/")))
+    regex = _regex(glob.removeprefix("/"))
     return _Line(
         re.compile(regex if "/" in glob else f"(?:.*/)?(?=[^/]*$){regex}", re.DOTALL),
         folders_only=trimmed.endswith("/"),
@@ -101,13 +102,38 @@ def _parse(line: str) -> _Line:
     )
 
 
+def _regex(glob: str) -> str:
+    """Each star begins an atomic group that lasts until the next, and so does each ** around those.
+
+    The first match of a group is as good as any, and trying all takes exponential time.
+    """
+    groups = [[""]]
+    for element in _ELEMENT.finditer(glob):
+        if element.lastgroup == "folders":
+            groups.append([""])
+        elif element.lastgroup in _STARS:
+            groups[-1].append(_STARS[element.lastgroup])
+        else:
+            groups[-1][-1] += _translate(element)
+    groups[-1][-1] += r"\Z"
+    numbers = itertools.count()
+
+    def atomic(regex: str) -> str:
+        # Python 3.10 has no syntax for these, but never backtracks into a lookahead.
+        name = f"g{next(numbers)}"
+        return f"(?=(?P<{name}>{regex}))(?P={name})"
+
+    first, *others = ("".join(map(atomic, group)) for group in groups)
+    return first + "".join(atomic(f"(?:.*?/)??{group}") for group in others)
+
+
 def _translate(element: re.Match[str]) -> str:
     """A malformed element matches nothing, as in git."""
     kind = element.lastgroup or ""
     if kind in {"escaped", "plain"}:
         return re.escape(element[kind])
     if kind != "members":
-        return _WILDCARDS.get(kind, _NOTHING)
+        return "[^/]" if kind == "one" else _NOTHING
     members = ""
     for name, low, high in _MEMBER.findall(element[kind]):
         if low:

@@ -41,7 +41,7 @@ def refuse(rules: IgnoreRules, files: list[Path], other_way: str = "") -> None:
     ]
     if found:
         more = f" and {len(found) - _MAX_NAMED} more" if len(found) > _MAX_NAMED else ""
-        line = "/" + re.sub(r"[*?\[\\]", r"\\\g<0>", found[0])
+        line = "/" + re.sub(r"[*?\[\\]| \Z", r"\\\g<0>", found[0])
         raise RefusedError(
             printable(
                 "these files look like secrets, and others could read them in the fleet:"
