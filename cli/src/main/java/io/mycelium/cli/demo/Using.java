@@ -20,6 +20,7 @@ import java.util.Optional;
 final class Using {
   private static final String SEARCH = "text-search";
   private static final Duration UNLOAD_LIMIT = Duration.ofSeconds(40);
+  private static final Duration SETTINGS_LIMIT = Duration.ofSeconds(40);
 
   private final Shell shell;
   private final MainJob.Places places;
@@ -192,6 +193,16 @@ final class Using {
         Shell.parse(Answers.facts(Shell.parse(task), TaskStatusFacts.Result.class).result());
     long revision = written.path("revision").asLong();
     for (String node : MainJob.NODES.stream().skip(1).filter(is -> !is.equals(absent)).toList()) {
+      // The store may have moved with the promotion, and a node finds it again within seconds.
+      var _ =
+          shell.await(
+              "revision %d on %s".formatted(revision, node),
+              SETTINGS_LIMIT,
+              () ->
+                  Optional.of(
+                          Shell.parse(
+                              shell.output("run", services, "config.effective", "--on", node)))
+                      .filter(now -> now.path("revision").asLong() == revision));
       JsonNode effective = task(services, "config.effective", node);
       StepFailedException.require(
           effective.path("revision").asLong() == revision
