@@ -44,7 +44,7 @@ final class EngineSubmitCommand extends FleetCommand {
       names = "--without",
       paramLabel = "DIR",
       description =
-          "With --snakemake: a folder that the Snakefile never searches, so that jobs don't get its names.")
+          "With --snakemake: a path that the Snakefile never searches. Jobs don't get its names, and may leave hidden folders and secrets there.")
   private List<String> absent = new ArrayList<>();
 
   @Option(
@@ -110,7 +110,11 @@ final class EngineSubmitCommand extends FleetCommand {
                 "sh",
                 "-c",
                 others.collecting(
-                    commands, Stream.concat(outputs.stream(), logs.stream()).toList())),
+                    commands,
+                    Stream.concat(outputs.stream(), logs.stream()).toList(),
+                    absent.stream()
+                        .map(path -> places.text(places.resolve(path, "the path")))
+                        .toList())),
             outputs,
             Stream.concat(logs.stream(), Stream.of(others.folder())).toList());
     Set<Path> leftOut =

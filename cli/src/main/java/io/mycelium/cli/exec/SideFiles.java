@@ -35,7 +35,7 @@ record SideFiles(String folder) {
   private static final String PREFIX = JobRecords.FOLDER + "/files-";
 
   /** The names of the records of tools, as patterns of {@code find}. */
-  private static final String RECORDS = ".snakemake* .mycelium* .git __pycache__";
+  private static final String RECORDS = ".snakemake* .mycelium* __pycache__";
 
   private static final Pattern OF_A_TOOL =
       Pattern.compile("(?i)(^|/)\\.(snakemake|mycelium|git$|[^/]*/)");
@@ -43,6 +43,10 @@ record SideFiles(String folder) {
   private static final String SECRETS =
       "*.env .env[._-]* .envrc *.p12 *.pfx .netrc .pgpass .git-credentials .vault-token"
           + " .condarc .mambarc .npmrc .pypirc .boto .s3cfg .my.cnf .Renviron";
+
+  private static final String REFUSAL =
+      "the job has written hidden folders or likely secrets, which don't come back because viewers of the fleet could read them."
+          + " Declare each as an output, delete it in the rule, or add '--without PATH' to the profile's script 'submit':";
 
   static SideFiles inNewFolder() {
     return new SideFiles(PREFIX + UUID.randomUUID().toString().substring(0, 8));
@@ -55,11 +59,14 @@ record SideFiles(String folder) {
   /**
    * The job's commands, and around them those that collect its files. They leave out the declared
    * paths and the files without permissions that stand for unsent ones. Since viewers can read
-   * outputs, they also leave out likely secrets, and hidden folders, where tools keep their logins.
+   * outputs, likely secrets can't come back, nor can hidden folders, where tools keep their logins.
+   * The job fails for those.
+   *
+   * @param absent the paths in which such files may be lost
    */
-  String collecting(String script, List<String> declared) {
-    String names =
-        Stream.of((RECORDS + " " + SECRETS).split(" "))
+  String collecting(String script, List<String> declared, List<String> absent) {
+    String records =
+        Stream.of(RECORDS.split(" "))
             .map(name -> "-name " + Invocation.quoted(name))
             .collect(Collectors.joining(" -o "));
     String others =
@@ -68,18 +75,34 @@ record SideFiles(String folder) {
                 path ->
                     " -o -path " + Invocation.quoted("./" + path.replaceAll("[*?\\[]", "\\\\$0")))
             .collect(Collectors.joining());
+    String secrets =
+        Stream.of(SECRETS.split(" "))
+            .map(name -> "*/" + name + "/*")
+            .collect(Collectors.joining("|"));
+    String unwanted =
+        absent.stream()
+            .map(path -> Invocation.quoted("./" + path + "/") + "*) ;; ")
+            .collect(Collectors.joining());
     return """
-      list() {
-        find . \\( -type d -name '.?*' -o %s \\) -prune -o -type f "$@" -print 2>/dev/null
-      }
+      list() { find . \\( %s \\) -prune -o -type f "$@" -print 2>/dev/null; }
       secrets() { echo ' PRIVATE KEY-----'; grep -ahs '........' "${MYCELIUM_SECRETS:-/dev/null}"/*; }
+      refuse() { case $file/ in %s*) printf '  %%s\\n' "${1#./}" ;; esac; }
+      collect() {
+        while IFS= read -r file; do
+          case $file/ in
+            */.*/*/) below=${file#*/.}; refuse "${file%%%%/.*}/.${below%%%%/*}" ;;
+            %s) refuse "$file" ;;
+            *) if secrets | grep -aqFf - "$file"; then refuse "$file"
+               else mkdir -p "%5$s/${file%%/*}" && ln "$file" "%5$s/$file" || exit; fi ;;
+          esac
+        done
+      }
       before=$(mktemp) && { echo .; list; :; } >"$before" && (
       %s
-      ) && { list ! -perm 0 -newer "$before"; list ! -perm 0 | grep -avxFf "$before"; } | sort -u | while IFS= read -r file; do
-        secrets | grep -aqFf - "$file" || { mkdir -p "%3$s/${file%%/*}" && ln "$file" "%3$s/$file"; } || exit
-      done
+      ) && refused=$({ list ! -perm 0 -newer "$before"; list ! -perm 0 | grep -avxFf "$before"; } | sort -u | collect) || exit
+      test -z "$refused" || { printf '%%s\\n' "%6$s" "$refused" | uniq | head -n 30 >&2; exit 1; }
       """
-        .formatted(names + others, script, folder);
+        .formatted(records + others, unwanted, secrets, script, folder, REFUSAL);
   }
 
   /**

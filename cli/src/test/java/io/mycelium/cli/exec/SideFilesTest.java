@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.FileTree;
 import io.mycelium.fleet.api.NamedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,10 +41,22 @@ final class SideFilesTest {
   }
 
   private int run(String script) throws IOException, InterruptedException {
-    return new ProcessBuilder("sh", "-c", files.collecting(script, List.of("out[1]", "logs")))
-        .directory(work.toFile())
-        .start()
-        .waitFor();
+    return job(script).start().waitFor();
+  }
+
+  private ProcessBuilder job(String script, String... absent) {
+    return new ProcessBuilder(
+            "sh", "-c", files.collecting(script, List.of("out[1]", "logs"), List.of(absent)))
+        .directory(work.toFile());
+  }
+
+  /** The paths for which the job fails. */
+  private static List<String> refused(ProcessBuilder job) throws Exception {
+    Process process = job.start();
+    List<String> lines = process.errorReader(UTF_8).lines().toList();
+    assertThat(process.waitFor()).isOne();
+    assertThat(lines.getFirst()).contains("--without");
+    return lines.stream().skip(1).map(String::strip).toList();
   }
 
   @Test
@@ -69,12 +82,24 @@ final class SideFilesTest {
 
     assertThat(
             run(
-                "sleep 0.05; mkdir -p out .snakemake .mycelium-jobs tool/.git .config; touch .done out/.index .unsent .snakemake/x .mycelium-jobs/x tool/.git/config .config/token"))
+                "sleep 0.05; mkdir -p out .snakemake .mycelium-jobs; touch .done out/.index .unsent .snakemake/x .mycelium-jobs/x"))
         .isZero();
 
     Path top = work.resolve(files.folder());
     assertThat(top.toFile().list()).containsExactlyInAnyOrder(".done", "out");
     assertThat(top.resolve("out/.index")).exists();
+  }
+
+  @Test
+  void aJob_failsForFilesInHiddenFolders_unlessTheProfileDoesWithoutThem() throws Exception {
+    String script =
+        "rm -rf .c* tool; mkdir -p tool/.git '.c[1]/.x' .c1; touch tool/.git/config .c1/a '.c[1]/a' '.c[1]/.x/b'";
+
+    assertThat(refused(job(script, ".c[1]"))).containsExactlyInAnyOrder(".c1", "tool/.git");
+    FileTree.delete(work.resolve("tool"));
+    FileTree.delete(work.resolve(".c1"));
+    assertThat(job(script, ".c[1]", ".c1", "tool").start().waitFor()).isZero();
+    assertThat(work.resolve(files.folder())).doesNotExist();
   }
 
   @Test
@@ -114,14 +139,16 @@ final class SideFilesTest {
   }
 
   @Test
-  void aJob_collectsNoKeyAndNoSecret(@TempDir Path secrets) throws Exception {
+  void aJob_collectsNoKeyAndNoSecret_andFailsForThem(@TempDir Path secrets) throws Exception {
     Files.writeString(secrets.resolve("login"), "{\n\nhunter2-hunter2\n");
     String script =
         "echo '-----BEGIN PRIVATE KEY-----' >key; echo x=hunter2-hunter2 >login; mkdir .aws; echo '{' | tee a.env .env .env.local .netrc .aws/credentials .npmrc >plain";
-    ProcessBuilder job = new ProcessBuilder("sh", "-c", files.collecting(script, List.of()));
+    ProcessBuilder job = job(script);
     job.environment().put("MYCELIUM_SECRETS", secrets.toString());
 
-    assertThat(job.directory(work.toFile()).start().waitFor()).isZero();
+    assertThat(refused(job))
+        .containsExactlyInAnyOrder(
+            "key", "login", "a.env", ".env", ".env.local", ".netrc", ".aws", ".npmrc");
 
     assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("plain");
   }

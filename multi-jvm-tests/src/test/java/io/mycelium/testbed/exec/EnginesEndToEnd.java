@@ -177,7 +177,7 @@ final class EnginesEndToEnd {
   }
 
   @Test
-  void snakemake_getsTheHiddenFilesOfItsJobs() throws Exception {
+  void snakemake_getsTheHiddenFilesOfItsJobs_andAJobFailsForAHiddenFolder() throws Exception {
     terminal.run(
         "hidden",
         QUICKLY
@@ -196,6 +196,12 @@ final class EnginesEndToEnd {
             snakemake --profile profile
             test -f .done
             test "$(cat out/.index .mine b | xargs)" = 'index mine index'
+            printf 'rule c:\\n  output: "c"\\n  shell: "mkdir .cache; touch .cache/x c"\\n' >Snakefile
+            if snakemake --profile profile >refused 2>&1; then exit 1; fi
+            grep -q '|   .cache$' refused
+            mycelium engine snakemake-profile lenient -- --without .cache
+            snakemake --profile lenient
+            test -f c
             """);
   }
 
