@@ -188,7 +188,9 @@ final class SecretRotation {
   private SecretKeys keysOf(Machine machine) {
     return disks.computeIfAbsent(
         machine.id,
-        _ -> new SecretKeys(world.folders.of(machine).resolve("keys"), key -> ask(machine, key)));
+        _ ->
+            new SecretKeys(
+                world.folders.of(machine).resolve("keys"), key -> ask(machine, key), _ -> {}));
   }
 
   private Stream<byte[]> ask(Machine asker, Digest key) {

@@ -212,6 +212,8 @@ final class ContextEndToEnd {
     Path file = Files.writeString(fleet.work().resolve("password"), "\ufeff" + PASSWORD + "\r\n");
     for (String name : List.of("password", "old")) {
       verbs.done("secret", "set", "sample", name, "--file", file.toString());
+      assertThat(one.directory().resolve("secrets.keys"))
+          .hasSameBinaryContentAs(two.directory().resolve("secrets.keys"));
     }
     verbs.done("secret", "remove", "sample", "old");
 
@@ -226,8 +228,6 @@ final class ContextEndToEnd {
       await("the change", () -> run(node, "received").contains("password=" + BACKWARDS));
       assertThat(run(node, "secret", "name=old")).isEqualTo("none");
     }
-    assertThat(one.directory().resolve("secrets.keys"))
-        .hasSameBinaryContentAs(two.directory().resolve("secrets.keys"));
 
     String generated = "made0up1key2of3the4test";
     Files.writeString(file, generated);

@@ -10,6 +10,7 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.rotation.PasswordChannel;
 import io.mycelium.node.bundle.DataPlane;
 import io.mycelium.node.link.Purposes;
+import io.mycelium.node.rotation.KeyWiring;
 import io.mycelium.node.secret.SecretKeys;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.runtime.stream.Link;
@@ -55,7 +56,11 @@ public final class MemberChannels implements AutoCloseable {
     this.channels =
         new NodeChannels(transport, DataPlane.mutualTls(context.self().tls()), this::opened);
     this.streams = new StreamExchange(node -> connect(node, Purposes.STREAMS), System::nanoTime);
-    this.keys = new SecretKeys(context.folders().secretKeys(), this::keyOfPeers);
+    this.keys =
+        new SecretKeys(
+            context.folders().secretKeys(),
+            this::keyOfPeers,
+            key -> KeyWiring.spreadFirstKey(context, key));
     dataPlane.serve(channels);
   }
 

@@ -135,6 +135,18 @@ public final class KeyWiring {
     }
   }
 
+  /** Offers the first key for secrets to the running members; one of them must take it. Blocks. */
+  public static void spreadFirstKey(NodeContext context, Digest key) {
+    List<SpreadFacts> others =
+        new StepRelay(context, List::of).toAll(SECRETS, key.hex(), false).stream().skip(1).toList();
+    if (!others.isEmpty() && others.stream().allMatch(node -> node.state().equals("failed"))) {
+      throw new ApiException(
+          ApiError.UNAVAILABLE,
+          "nothing was stored, because no second member took the key for secrets (%s: %s); try again"
+              .formatted(others.getFirst().name(), others.getFirst().reason()));
+    }
+  }
+
   /** Takes a step that a member asks for. Blocks. */
   public RelayEndpoint.Answer serve(RelayEndpoint.Request request) {
     String step = request.query().getOrDefault(NodeAuthority.STEP, "");

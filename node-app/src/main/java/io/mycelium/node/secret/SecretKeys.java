@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -21,14 +22,17 @@ import java.util.stream.Stream;
 public final class SecretKeys {
   private final Path file;
   private final Function<Digest, Stream<byte[]>> peers;
+  private final Consumer<Digest> spread;
   private final Map<Digest, byte[]> keys = new LinkedHashMap<>();
 
   /**
    * Reads the file, if there is one.
    *
    * @param peers asks the other nodes for a key, lazily
+   * @param spread offers a key to the other running members, and throws if none of them takes it
    */
-  public SecretKeys(Path file, Function<Digest, Stream<byte[]>> peers) {
+  public SecretKeys(Path file, Function<Digest, Stream<byte[]>> peers, Consumer<Digest> spread) {
+    this.spread = spread;
     this.file = file;
     this.peers = peers;
     keys.putAll(SecretKeyFile.read(file));
@@ -51,8 +55,14 @@ public final class SecretKeys {
                     .map(this::keep));
   }
 
-  /** The oldest key of this node, or a new one. */
-  synchronized byte[] own(SecureRandom random) {
+  /** The oldest key of this node, or a new one, once that no longer depends on this machine. */
+  byte[] own(SecureRandom random) {
+    byte[] key = oldestOrNew(random);
+    spread.accept(Digest.of(key));
+    return key;
+  }
+
+  private synchronized byte[] oldestOrNew(SecureRandom random) {
     if (!keys.isEmpty()) {
       return keys.values().iterator().next();
     }

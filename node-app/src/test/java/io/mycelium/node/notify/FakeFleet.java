@@ -70,7 +70,7 @@ public final class FakeFleet {
         new FleetSecrets(
             _ -> none,
             new ActiveKey(_ -> active),
-            new SecretKeys(folder.resolve("keys"), _ -> Stream.empty()),
+            new SecretKeys(folder.resolve("keys"), _ -> Stream.empty(), _ -> {}),
             random,
             () -> {});
     webhooks =

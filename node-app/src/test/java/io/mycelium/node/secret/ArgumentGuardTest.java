@@ -50,7 +50,7 @@ final class ArgumentGuardTest {
         new FleetSecrets(
             _ -> store,
             new ActiveKey(_ -> active),
-            new SecretKeys(folder.resolve("keys"), _ -> Stream.empty()),
+            new SecretKeys(folder.resolve("keys"), _ -> Stream.empty(), _ -> {}),
             new SecureRandom(),
             () -> {});
     Map.of(

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ final class FleetSecretsTest {
   private final MemoryStore active = new MemoryStore();
   private final List<SecretKeys> reachable = new ArrayList<>();
 
+  private Consumer<Digest> spread = _ -> {};
   @TempDir private Path folder;
 
   /** Starts a node; it answers others' requests for keys from now on. */
@@ -36,7 +38,8 @@ final class FleetSecretsTest {
     SecretKeys keys =
         new SecretKeys(
             folder.resolve(name),
-            digest -> reachable.stream().flatMap(peer -> peer.held(digest).stream()));
+            digest -> reachable.stream().flatMap(peer -> peer.held(digest).stream()),
+            key -> spread.accept(key));
     reachable.add(keys);
     return new FleetSecrets(
         _ -> store, new ActiveKey(_ -> active), keys, new SecureRandom(), () -> {});
@@ -66,6 +69,22 @@ final class FleetSecretsTest {
     node("three").set(APP, "token", VALUE, OLGA);
     assertThat(Files.readAllBytes(folder.resolve("three")))
         .isEqualTo(Files.readAllBytes(folder.resolve("one")));
+  }
+
+  @Test
+  void theFirstKey_encryptsNothing_untilAnotherMemberHasIt() {
+    FleetSecrets one = node("one");
+    var _ = node("two");
+    spread = _ -> fail("no member took the key");
+    assertThatThrownBy(() -> one.set(APP, "password", VALUE, OLGA)).hasMessageContaining("took");
+    assertThatThrownBy(() -> one.seal("webhook", VALUE)).hasMessageContaining("took");
+    assertThat(one.list()).isEmpty();
+
+    spread = key -> assertThat(reachable.getLast().obtain(key)).isPresent();
+    one.set(APP, "password", VALUE, OLGA);
+    reachable.clear();
+
+    assertThat(node("two").port(APP).read("password")).hasValue(VALUE);
   }
 
   private Digest keyOf(String path) {
