@@ -83,7 +83,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.10</logback.version>
-    <lucene.version>10.5.2</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
     <!-- The oldest Maven that is supported: the plugin says that it needs this one. -->
     <maven-api.version>3.10.3</maven-api.version>
     <maven-plugin-tools.version>3.16.0</maven-plugin-tools.version>
