@@ -111,10 +111,8 @@ final class EngineSubmitCommand extends FleetCommand {
                 "-c",
                 others.collecting(
                     commands,
-                    Stream.concat(outputs.stream(), logs.stream()).toList(),
-                    absent.stream()
-                        .map(path -> places.text(places.resolve(path, "the path")))
-                        .toList())),
+                    normalized(Stream.concat(outputs.stream(), logs.stream())),
+                    normalized(absent.stream()))),
             outputs,
             Stream.concat(logs.stream(), Stream.of(others.folder())).toList());
     Set<Path> leftOut =
@@ -145,11 +143,12 @@ final class EngineSubmitCommand extends FleetCommand {
   }
 
   private List<String> declared(List<String> ofJob, List<String> ofOptions) {
+    return Stream.concat(normalized(ofJob.stream()).stream(), ofOptions.stream()).toList();
+  }
+
+  private List<String> normalized(Stream<String> paths) {
     Places places = options.places();
-    return Stream.concat(
-            ofJob.stream().map(path -> places.text(places.resolve(path, "the output"))),
-            ofOptions.stream())
-        .toList();
+    return paths.map(path -> places.text(places.resolve(path, "the path"))).toList();
   }
 
   /** A task option of the command line replaces that of the job. */

@@ -41,7 +41,7 @@ record SideFiles(String folder) {
       Pattern.compile("(?i)(^|/)\\.(snakemake|mycelium|git$|[^/]*/)");
 
   private static final String SECRETS =
-      "*.env .env[._-]* .envrc *.p12 *.pfx .netrc .pgpass .git-credentials .vault-token"
+      "*.env .env[._-]* *.envrc *.p12 *.pfx .netrc .pgpass .git-credentials .vault-token"
           + " .condarc .mambarc .npmrc .pypirc .boto .s3cfg .my.cnf .Renviron";
 
   private static final String REFUSAL =
@@ -84,8 +84,11 @@ record SideFiles(String folder) {
             .map(path -> Invocation.quoted("./" + path + "/") + "*) ;; ")
             .collect(Collectors.joining());
     return """
-      list() { find . \\( %s \\) -prune -o -type f "$@" -print 2>/dev/null; }
-      secrets() { echo ' PRIVATE KEY-----'; grep -ahs '........' "${MYCELIUM_SECRETS:-/dev/null}"/*; }
+      list() { find . \\( %s \\) -prune -o -type f "$@" -exec stat -c '%%i,%%s,%%y,%%n' {} + 2>/dev/null; }
+      secrets() {
+        echo ' PRIVATE KEY-----'; echo ' PRIVATE KEY BLOCK-----'
+        grep -ahs '........' "${MYCELIUM_SECRETS:-/dev/null}"/* | grep -avx '\\[[A-Za-z ]*]'
+      }
       refuse() { case $file/ in %s*) printf '  %%s\\n' "${1#./}" ;; esac; }
       collect() {
         while IFS= read -r file; do
@@ -97,10 +100,13 @@ record SideFiles(String folder) {
           esac
         done
       }
-      before=$(mktemp) && { echo .; list; :; } >"$before" && (
+      before=$(mktemp) && { stat -c %%n . && { list; :; }; } >"$before" && (
       %s
-      ) && refused=$({ list ! -perm 0 -newer "$before"; list ! -perm 0 | grep -avxFf "$before"; } | sort -u | collect) || exit
-      test -z "$refused" || { printf '%%s\\n' "%6$s" "$refused" | uniq | head -n 30 >&2; exit 1; }
+      ) || exit
+      refused=$(list ! -perm 0 | grep -avxFf "$before" | cut -d, -f4- | sort | collect) && test -z "$refused" && exit
+      rm -rf "%5$s"
+      test -z "$refused" || printf '%%s\\n' "%6$s" "$refused" | uniq | head -n 30 >&2
+      exit 1
       """
         .formatted(records + others, unwanted, secrets, script, folder, REFUSAL);
   }

@@ -9,7 +9,9 @@ import io.mycelium.fleet.api.NamedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -103,6 +105,16 @@ final class SideFilesTest {
   }
 
   @Test
+  void aJob_collectsAFileThatItReplacesByAnOlderOne() throws Exception {
+    Files.setLastModifiedTime(write("archived", "older"), FileTime.from(Instant.EPOCH));
+    var _ = write("a, b", "given");
+
+    assertThat(run("cp -p archived 'a, b'")).isZero();
+
+    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("a, b");
+  }
+
+  @Test
   void anUnsentFile_thatTheJobMakesReadable_isNotCollected() throws Exception {
     Files.setPosixFilePermissions(write("unsent", ""), Set.of());
 
@@ -140,17 +152,26 @@ final class SideFilesTest {
 
   @Test
   void aJob_collectsNoKeyAndNoSecret_andFailsForThem(@TempDir Path secrets) throws Exception {
-    Files.writeString(secrets.resolve("login"), "{\n\nhunter2-hunter2\n");
+    Files.writeString(secrets.resolve("login"), "{\n[default]\n\nhunter2-hunter2\n");
     String script =
-        "echo '-----BEGIN PRIVATE KEY-----' >key; echo x=hunter2-hunter2 >login; mkdir .aws; echo '{' | tee a.env .env .env.local .netrc .aws/credentials .npmrc >plain";
+        "echo '-----BEGIN PRIVATE KEY-----' >key; echo x=hunter2-hunter2 >login; mkdir .aws; echo '-----BEGIN PGP PRIVATE KEY BLOCK-----' >pgp; echo '{ [default]' | tee a.envrc a.env .env .env.local .netrc .aws/credentials .npmrc >plain";
     ProcessBuilder job = job(script);
     job.environment().put("MYCELIUM_SECRETS", secrets.toString());
 
     assertThat(refused(job))
         .containsExactlyInAnyOrder(
-            "key", "login", "a.env", ".env", ".env.local", ".netrc", ".aws", ".npmrc");
+            "key",
+            "pgp",
+            "a.envrc",
+            "login",
+            "a.env",
+            ".env",
+            ".env.local",
+            ".netrc",
+            ".aws",
+            ".npmrc");
 
-    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("plain");
+    assertThat(work.resolve(files.folder())).doesNotExist();
   }
 
   @Test

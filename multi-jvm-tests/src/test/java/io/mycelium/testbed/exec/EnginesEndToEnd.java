@@ -201,7 +201,12 @@ final class EnginesEndToEnd {
             grep -q '|   .cache$' refused
             mycelium engine snakemake-profile lenient -- --without .cache
             snakemake --profile lenient
-            test -f c
+            test ! -e .cache
+            rm c
+            mycelium engine snakemake-profile declared -- --log ./.cache/
+            sed -i 's/mkdir/& -p/' Snakefile
+            snakemake --profile declared
+            test -f .cache/x
             """);
   }
 
