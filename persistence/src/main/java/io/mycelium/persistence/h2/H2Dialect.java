@@ -82,24 +82,23 @@ record H2Dialect(Path connectionFile, Function<Path, JournalEndpoint> login) imp
 
   @Override
   public JournalUnavailableException unavailable(String what, SQLException failure) {
-    SQLException refusal = CLOSED.contains(failure.getErrorCode()) ? refusalOr(failure) : failure;
-    return JournalEndpoint.OUTAGE_STATE.equals(refusal.getSQLState())
-            && refusal instanceof JdbcException outage
-        ? new JournalUnavailableException(outage.getOriginalMessage(), failure)
-        : JournalUnavailableException.withoutWarden(
-            "journal at %s could not %s: %s".formatted(connectionFile, what, failure.getMessage()),
-            failure);
-  }
-
-  /** The server tells only a new connection why it has closed the database. */
-  private SQLException refusalOr(SQLException failure) {
-    try (JournalSession _ = connect()) {
-      return failure;
-    } catch (SQLException refusal) {
-      return refusal;
-    } catch (JournalUnavailableException _) {
-      return failure;
+    String message =
+        "journal at %s could not %s: %s".formatted(connectionFile, what, failure.getMessage());
+    SQLException cause = failure;
+    if (CLOSED.contains(failure.getErrorCode())) {
+      // The server tells only a new connection why it has closed the database.
+      try (JournalSession _ = connect()) {
+        return new JournalUnavailableException(message, failure);
+      } catch (SQLException refusal) {
+        cause = refusal;
+      } catch (JournalUnavailableException _) {
+        return JournalUnavailableException.withoutWarden(message, failure);
+      }
     }
+    return JournalEndpoint.OUTAGE_STATE.equals(cause.getSQLState())
+            && cause instanceof JdbcException outage
+        ? new JournalUnavailableException(outage.getOriginalMessage(), failure)
+        : JournalUnavailableException.withoutWarden(message, failure);
   }
 
   @Override

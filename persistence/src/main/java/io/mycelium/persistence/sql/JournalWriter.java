@@ -124,15 +124,14 @@ final class JournalWriter implements AutoCloseable {
       batch.forEach(write -> write(List.of(write)));
       return;
     }
-    for (Write write : batch) {
-      StoredRow first = write.events().getFirst().row();
-      write
-          .deadline()
-          .fail(
-              taken
-                  ? new SecondWriterException(first.persistenceId(), first.sequenceNr(), failure)
-                  : sessions.dialect().unavailable(storing(first), failure));
-    }
+    StoredRow first = batch.getFirst().events().getFirst().row();
+    String what = batch.size() == 1 ? storing(first) : "store %d writes".formatted(batch.size());
+    // The dialect may ask the server for the cause, so it is called once.
+    RuntimeException refusal =
+        taken
+            ? new SecondWriterException(first.persistenceId(), first.sequenceNr(), failure)
+            : sessions.dialect().unavailable(what, failure);
+    batch.forEach(write -> write.deadline().fail(refusal));
   }
 
   private static String storing(StoredRow first) {
