@@ -16,6 +16,13 @@ public final class HttpFuzz {
   private static final String GET = ">GET / HTTP/1.1~Host: a~~";
   private static final String OK = "<HTTP/1.1 200 OK~Content-Length: 2~~hi";
 
+  static {
+    // Jetty asserts that the status of a malformed message is an error, but passes that of the
+    // response, such as 200. Nodes run without assertions, and the fuzzer turns them on.
+    ClassLoader.getSystemClassLoader()
+        .setClassAssertionStatus("org.eclipse.jetty.http.HttpException", false);
+  }
+
   private HttpFuzz() {}
 
   /** The signature that the fuzzer looks for. */
