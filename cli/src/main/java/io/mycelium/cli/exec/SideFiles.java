@@ -62,6 +62,9 @@ record SideFiles(String folder) {
    * outputs, likely secrets can't come back, nor can hidden folders, where tools keep their logins.
    * The job fails for those.
    *
+   * <p>Given files share their modification time, so only the change time shows a {@code cp -p}
+   * between two of one size. A {@code chmod} sets that time too, so it never fails the job.
+   *
    * @param absent the paths in which such files may be lost
    */
   String collecting(String script, List<String> declared, List<String> absent) {
@@ -84,7 +87,11 @@ record SideFiles(String folder) {
             .map(path -> Invocation.quoted("./" + path + "/") + "*) ;; ")
             .collect(Collectors.joining());
     return """
-      list() { find . \\( %s \\) -prune -o -type f "$@" -exec stat -c '%%i,%%s,%%y,%%n' {} + 2>/dev/null; }
+      list() {
+        time=$1; shift
+        find . \\( -path '*/.git/index' -o %s \\) -prune -o -type f "$@" -exec stat -c "%%i,%%s,$time,%%n" {} + 2>/dev/null
+      }
+      changed() { list "$@" ! -perm 0 | grep -avxFf "$before" | cut -d, -f4- | sort; }
       secrets() {
         echo ' PRIVATE KEY-----'; echo ' PRIVATE KEY BLOCK-----'
         grep -ahs '........' "${MYCELIUM_SECRETS:-/dev/null}"/* | grep -avx '\\[[A-Za-z ]*]'
@@ -92,6 +99,7 @@ record SideFiles(String folder) {
       refuse() { case $file/ in %s*) printf '  %%s\\n' "${1#./}" ;; esac; }
       collect() {
         while IFS= read -r file; do
+          test ! -e "%5$s/$file" || continue
           case $file/ in
             */.*/*/) below=${file#*/.}; refuse "${file%%%%/.*}/.${below%%%%/*}" ;;
             %s) refuse "$file" ;;
@@ -100,10 +108,10 @@ record SideFiles(String folder) {
           esac
         done
       }
-      before=$(mktemp) && { stat -c %%n . && { list; :; }; } >"$before" && (
+      before=$(mktemp) && { stat -c %%n . && { list %%y; list %%z; :; }; } >"$before" && (
       %s
       ) || exit
-      refused=$(list ! -perm 0 | grep -avxFf "$before" | cut -d, -f4- | sort | collect) && test -z "$refused" && exit
+      refused=$(changed %%y | collect) && test -z "$refused" && changed %%z -size +0 | collect >/dev/null && exit
       rm -rf "%5$s"
       test -z "$refused" || printf '%%s\\n' "%6$s" "$refused" | uniq | head -n 30 >&2
       exit 1

@@ -115,6 +115,28 @@ final class SideFilesTest {
   }
 
   @Test
+  void aJob_collectsAFileThatItReplacesByOneOfEqualSizeAndTime() throws Exception {
+    for (String name : List.of("k=21", "k=31")) {
+      Files.setLastModifiedTime(write(name, name), FileTime.from(Instant.EPOCH));
+    }
+
+    assertThat(run("sleep 0.05; cp -p k=31 k=21")).isZero();
+
+    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("k=21");
+    assertThat(work.resolve(files.folder()).resolve("k=21")).hasContent("k=31");
+  }
+
+  @Test
+  void aJob_mayProtectAGivenSecret_andLetGitRefreshItsIndex() throws Exception {
+    var _ = write("prod.env", "given");
+    var _ = write("tool/.git/index", "given");
+
+    assertThat(run("sleep 0.05; chmod 600 prod.env; echo >tool/.git/index")).isZero();
+
+    assertThat(work.resolve(files.folder())).doesNotExist();
+  }
+
+  @Test
   void anUnsentFile_thatTheJobMakesReadable_isNotCollected() throws Exception {
     Files.setPosixFilePermissions(write("unsent", ""), Set.of());
 
