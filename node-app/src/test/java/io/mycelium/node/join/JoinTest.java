@@ -260,7 +260,9 @@ final class JoinTest {
         .orElseThrow()
         .setOldestVersion(ProgramVersion.CURRENT);
 
-    assertThatThrownBy(() -> post(JoinMessages.JOIN.name().path(), "{\"version\":\"0.3.0\"}"))
+    String request = "{\"version\":\"%s\"}".formatted(ProgramVersion.PREVIOUS);
+
+    assertThatThrownBy(() -> post(JoinMessages.JOIN.name().path(), request))
         .hasMessageContaining("can't read the data");
   }
 
