@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * A target for a fuzzer: the payload of a release statement, which a host reads from a web server.
- * It is refused by name, or it is the one encoding of what it says.
+ * Decoding either refuses the payload, or gives a statement that encodes to the same bytes.
  */
 public final class StatementFuzz {
   private StatementFuzz() {}
