@@ -13,7 +13,6 @@ from ._errors import RefusedError, UndecidedError
 from ._inputs import Paths, StrPath, empty_folders, job_inputs, local_path, path_list, task_inputs
 from ._job import Job
 from ._progress import Meter, Progress, is_interactive
-from ._repeats import require_current
 from ._steps import step_arguments, step_names
 from ._task import ENDED, Task
 from ._text import read_text
@@ -93,9 +92,9 @@ class Fleet:
         Args:
             args: The fields of the JSON input, or bytes as a raw input.
             files: Input files and folders.
-            id: The same call with the same id returns the same task. It is refused after a new
-                release or setting, and so is other work under that id. With `reuse`, the task
-                itself is named after its work.
+            id: The same call with the same id returns the same task, even after a new release.
+                Other work under that id is refused. With `reuse`, the task itself is named after
+                its work.
             versions: The range of acceptable versions.
             allow_shared_variables: Accepts keys such as "n" and "N", which share a variable, for
                 a program that reads standard input.
@@ -103,8 +102,8 @@ class Fleet:
                 `memory="8G"`, `time_limit=60`, `after=[task]`, `after_job=job` or
                 `where={"disk": "ssd"}`.
         """
+        id = f"task-{uuid.uuid4()}" if id is None else checked_id(id)
         input = encode_input(args, allow_shared_variables)
-        id = f"task-{uuid.uuid4()}" if id is None else self._repeatable("task", checked_id(id))
         with concerning("task", id):
             body = self._work(component, operation, input, files, versions, options)
             return self.task(self._start("tasks", id, {"id": id, **body})["name"])
@@ -127,14 +126,14 @@ class Fleet:
         """Starts a job with one task for each value, as `mycelium run --each-line` does.
 
         A dict is added to `args`, and any other value becomes the field `key`. The items are
-        named `line-1`, `line-2` and so on. `parallel` is the most tasks at a time. The
-        other arguments are those of `submit`.
+        named `line-1`, `line-2` and so on. `parallel` is the most tasks at a time, and
+        The other arguments are those of `submit`.
 
         NumPy's arrays and scalars are converted. Give a DataFrame as `table.to_dict("records")`.
         An item that replaces a field of `args` causes a warning.
         """
         items = value_items(values, key, args or {}, allow_shared_variables)
-        with concerning("job", id := self._job_id(id)):
+        with concerning("job", id := _job_id(id)):
             job = self._check_job(component, operation, id, versions, parallel)
             work = self._work(component, operation, "", files, versions, options)
             return self._start_job(job, work, items)
@@ -161,7 +160,7 @@ class Fleet:
         """
         found = job_inputs(each)
         input = encode_input(args, allow_shared_variables)
-        with concerning("job", id := self._job_id(id)):
+        with concerning("job", id := _job_id(id)):
             job = self._check_job(component, operation, id, versions, parallel)
             work = self._work(component, operation, input, files, versions, options)
             items = [
@@ -230,16 +229,6 @@ class Fleet:
         """The job with this name. Nothing is sent yet."""
         return Job(self._api, self._listener, checked_id(id, _MAX_JOB_ID))
 
-    def _job_id(self, given: str | None) -> str:
-        if given is None:
-            return f"{datetime.now(timezone.utc):%Y%m%d-%H%M%S}-{uuid.uuid4().hex[:12]}"
-        return self._repeatable("job", checked_id(given, _MAX_JOB_ID))
-
-    def _repeatable(self, kind: str, id: str) -> str:
-        with concerning(kind, id):
-            require_current(self._api, kind, id)
-        return id
-
     def _work(
         self,
         component: str,
@@ -295,3 +284,9 @@ class Fleet:
         if answer["name"] == id and answer["facts"]["state"] in ENDED:
             LOG.warning("%s has already ended; for a new run, give another id", id)
         return answer
+
+
+def _job_id(given: str | None) -> str:
+    if given is None:
+        return f"{datetime.now(timezone.utc):%Y%m%d-%H%M%S}-{uuid.uuid4().hex[:12]}"
+    return checked_id(given, _MAX_JOB_ID)

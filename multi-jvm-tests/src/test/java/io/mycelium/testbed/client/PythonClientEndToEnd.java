@@ -137,68 +137,6 @@ final class PythonClientEndToEnd {
     assertThat(output).containsPattern("Ran [1-9]").endsWith("\nOK\n").doesNotContain("Warning");
   }
 
-  @Test
-  void repeatedId_afterAChangeOfItsComponent_isRefused() throws IOException, InterruptedException {
-    Files.writeString(work.resolve("edited.yaml"), "steps: {only: {run: edited/main}}");
-    Files.writeString(
-        work.resolve("cell.py"),
-        """
-        import sys
-        from mycelium import Fleet, RefusedError
-
-        fleet, id = Fleet(), sys.argv[1]
-        for call in (
-            lambda: fleet.submit("edited", "main", id=id).result(60),
-            lambda: fleet.map("edited", "main", [1], id=id).results(60)[0],
-            lambda: fleet.pipeline("edited.yaml", id=f"run-{id}").download(id, overwrite=True)[0].read_bytes(),
-        ):
-            try:
-                print("result", call().decode())
-            except RefusedError as e:
-                print("refused", e)
-        """);
-
-    publishEdited("1.0.0");
-    assertEachCall("a", "result 1.0.0");
-    assertEachCall("a", "result 1.0.0");
-    publishEdited("2.0.0");
-    assertEachCall("a", "edited@2.0.0 was published; for a new run, give another id");
-    assertEachCall("b", "result 2.0.0");
-    fleet.verbs().done("release", "pin", "edited", "1.0.0");
-    assertEachCall("a", "result 1.0.0");
-    assertEachCall("b", "1.0.0 was pinned");
-    fleet.verbs().done("config", "set", "edited:depth", "2");
-    assertEachCall("a", "the setting edited:depth was changed");
-    fleet.verbs().done("release", "unpin", "edited");
-    fleet.verbs().done("release", "yank", "edited", "2.0.0", "--reason", "wrong");
-    assertEachCall("b", "that release was yanked");
-    assertThat(run("python3 -c 'import mycelium; print(mycelium.Fleet().task(\"b\").result())'"))
-        .contains("2.0.0");
-  }
-
-  private void publishEdited(String version) throws IOException {
-    Path folder = Files.createDirectories(work.resolve("edited"));
-    Files.writeString(
-        folder.resolve("component.yaml"),
-        """
-        component: edited
-        version: %1$s
-        memory: 16 MiB
-        operations: {main: {command: [printf, %1$s]}}
-        """
-            .formatted(version));
-    fleet.verbs().done("publish", folder.toString());
-  }
-
-  /** Submits a task, a job and a run under this id. */
-  private static void assertEachCall(String id, String outcome)
-      throws IOException, InterruptedException {
-    assertThat(run("python3 cell.py " + id).lines())
-        .filteredOn(line -> line.matches("(result|refused) .*"))
-        .hasSize(3)
-        .allSatisfy(line -> assertThat(line).contains(outcome));
-  }
-
   private void logIn(String name, String... limits) throws IOException {
     String[] create =
         Stream.concat(Stream.of("token", "create", name), Stream.of(limits)).toArray(String[]::new);
