@@ -112,7 +112,8 @@ final class EngineSubmitCommand extends FleetCommand {
                 others.collecting(
                     commands,
                     normalized(Stream.concat(outputs.stream(), logs.stream())),
-                    normalized(absent.stream()))),
+                    normalized(absent.stream()),
+                    SideFiles.INPUTS_IN_SANDBOX)),
             outputs,
             Stream.concat(logs.stream(), Stream.of(others.folder())).toList());
     Set<Path> leftOut =

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param folder relative to the working directory
  */
 record SideFiles(String folder) {
+  static final Path INPUTS_IN_SANDBOX = Path.of("/mycelium/inputs");
+
   private static final String PREFIX = JobRecords.FOLDER + "/files-";
 
   /** The names of the records of tools, as patterns of {@code find}. */
@@ -63,11 +65,14 @@ record SideFiles(String folder) {
    * The job fails for those.
    *
    * <p>Given files share their modification time, so only the change time shows a {@code cp -p}
-   * between two of one size. A {@code chmod} sets that time too, so it never fails the job.
+   * between two of one size. A {@code chmod} or a link sets that time too, so a file is compared
+   * with its original; an unsent one has no blocks. Git rewrites its index whenever it finds new
+   * times, so there the entries are compared.
    *
    * @param absent the paths in which such files may be lost
+   * @param inputs where the job finds the originals
    */
-  String collecting(String script, List<String> declared, List<String> absent) {
+  String collecting(String script, List<String> declared, List<String> absent, Path inputs) {
     String records =
         Stream.of(RECORDS.split(" "))
             .map(name -> "-name " + Invocation.quoted(name))
@@ -89,9 +94,17 @@ record SideFiles(String folder) {
     return """
       list() {
         time=$1; shift
-        find . \\( -path '*/.git/index' -o %s \\) -prune -o -type f "$@" -exec stat -c "%%i,%%s,$time,%%n" {} + 2>/dev/null
+        find . \\( %s \\) -prune -o -type f "$@" -exec stat -c "%%b,%%i,%%s,$time,%%n" {} + 2>/dev/null
       }
-      changed() { list "$@" ! -perm 0 | grep -avxFf "$before" | cut -d, -f4- | sort; }
+      changed() { { printf '%%s\\n' "$2" "$2"; list "$1" ! -perm 0; } | LC_ALL=C sort | LC_ALL=C uniq -u; }
+      entries() { GIT_INDEX_FILE=$1 git --git-dir="${file%%/index}" ls-files --stage 2>/dev/null; }
+      is_given() {
+        test -f "$1" || return
+        cmp -s "$1" "$file" || case $file in
+          */.git/index | */.git/*/index) old=$(entries "$1") && test "$old" = "$(entries "$file")" ;;
+          *) false ;;
+        esac
+      }
       secrets() {
         echo ' PRIVATE KEY-----'; echo ' PRIVATE KEY BLOCK-----'
         grep -ahs '........' "${MYCELIUM_SECRETS:-/dev/null}"/* | grep -avx '\\[[A-Za-z ]*]'
@@ -99,7 +112,7 @@ record SideFiles(String folder) {
       refuse() { case $file/ in %s*) printf '  %%s\\n' "${1#./}" ;; esac; }
       collect() {
         while IFS= read -r file; do
-          test ! -e "%5$s/$file" || continue
+          if is_given %7$s/work/"$file" || is_given %7$s/work+x/"$file"; then continue; fi
           case $file/ in
             */.*/*/) below=${file#*/.}; refuse "${file%%%%/.*}/.${below%%%%/*}" ;;
             %s) refuse "$file" ;;
@@ -108,15 +121,24 @@ record SideFiles(String folder) {
           esac
         done
       }
-      before=$(mktemp) && { stat -c %%n . && { list %%y; list %%z; :; }; } >"$before" && (
+      _modified=$(list %%y) _changed=$(list %%z)
+      (
       %s
       ) || exit
-      refused=$(changed %%y | collect) && test -z "$refused" && changed %%z -size +0 | collect >/dev/null && exit
+      refused=$({ changed %%y "$_modified"; changed %%z "$_changed" | grep -av '^0,'; } |
+        cut -d, -f5- | LC_ALL=C sort -u | collect) && test -z "$refused" && exit
       rm -rf "%5$s"
       test -z "$refused" || printf '%%s\\n' "%6$s" "$refused" | uniq | head -n 30 >&2
       exit 1
       """
-        .formatted(records + others, unwanted, secrets, script, folder, REFUSAL);
+        .formatted(
+            records + others,
+            unwanted,
+            secrets,
+            script,
+            folder,
+            REFUSAL,
+            Invocation.quoted(inputs.toString()));
   }
 
   /**

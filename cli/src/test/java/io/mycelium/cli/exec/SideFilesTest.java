@@ -7,6 +7,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.fleet.api.NamedFile;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -14,22 +15,36 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SideFilesTest {
   private static final Path HOME = Path.of("/home/ada");
 
   private final SideFiles files = new SideFiles(".mycelium-jobs/files-1234");
   private final Path work;
+  private final Path inputs;
 
-  SideFilesTest(@TempDir Path work) {
+  SideFilesTest(@TempDir Path work, @TempDir Path inputs) {
     this.work = work;
+    this.inputs = inputs;
   }
 
   private Path write(String name, String text) throws IOException {
     Files.createDirectories(work.resolve(name).resolveSibling(""));
     return Files.writeString(work.resolve(name), text);
+  }
+
+  /** A sparse file of five bytes without permissions. */
+  private Path unsent(String name) throws IOException {
+    Path path = write(name, "");
+    try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.setLength(5);
+    }
+    return Files.setPosixFilePermissions(path, Set.of());
   }
 
   private void returned(String... names) throws IOException {
@@ -46,9 +61,11 @@ final class SideFilesTest {
     return job(script).start().waitFor();
   }
 
+  /** The job is given what the working directory holds, except the files without permissions. */
   private ProcessBuilder job(String script, String... absent) {
-    return new ProcessBuilder(
-            "sh", "-c", files.collecting(script, List.of("out[1]", "logs"), List.of(absent)))
+    String send = "rm -rf \"$0\"; cp -Rp . \"$0\" 2>/dev/null; find \"$0\" -perm 0 -exec rm {} +\n";
+    String commands = files.collecting(script, List.of("out[1]", "logs"), List.of(absent), inputs);
+    return new ProcessBuilder("sh", "-c", send + commands, inputs.resolve("work").toString())
         .directory(work.toFile());
   }
 
@@ -114,33 +131,84 @@ final class SideFilesTest {
     assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("a, b");
   }
 
-  @Test
-  void aJob_collectsAFileThatItReplacesByOneOfEqualSizeAndTime() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1 << 20})
+  void aJob_collectsAFileThatItReplacesByOneOfEqualSizeAndTime(int copies) throws Exception {
     for (String name : List.of("k=21", "k=31")) {
-      Files.setLastModifiedTime(write(name, name), FileTime.from(Instant.EPOCH));
+      Files.setLastModifiedTime(write(name, name.repeat(copies)), FileTime.from(Instant.EPOCH));
     }
 
     assertThat(run("sleep 0.05; cp -p k=31 k=21")).isZero();
 
     assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("k=21");
-    assertThat(work.resolve(files.folder()).resolve("k=21")).hasContent("k=31");
+    assertThat(work.resolve(files.folder()).resolve("k=21")).hasContent("k=31".repeat(copies));
   }
 
   @Test
-  void aJob_mayProtectAGivenSecret_andLetGitRefreshItsIndex() throws Exception {
-    var _ = write("prod.env", "given");
-    var _ = write("tool/.git/index", "given");
+  void aJob_failsForASecretOrAHiddenFile_thatItReplacesByOneOfEqualSizeAndTime() throws Exception {
+    for (String name : List.of("test.env", "prod.env", ".set/new", ".set/old")) {
+      Files.setLastModifiedTime(write(name, name), FileTime.from(Instant.EPOCH));
+    }
 
-    assertThat(run("sleep 0.05; chmod 600 prod.env; echo >tool/.git/index")).isZero();
+    assertThat(refused(job("sleep 0.05; cp -p test.env prod.env; cp -p .set/new .set/old")))
+        .containsExactlyInAnyOrder("prod.env", ".set");
+  }
+
+  @Test
+  void aJob_returnsNoGivenFile_thatItOnlyProtectsOrLinks() throws Exception {
+    for (String name : List.of("prod.env", ".set/a b", "table")) {
+      var _ = write(name, "given");
+    }
+    var _ = write("tool", "-----BEGIN PRIVATE KEY-----".repeat(100_000));
+
+    assertThat(run("sleep 0.05; chmod 700 prod.env .set/* tool; ln table logs")).isZero();
 
     assertThat(work.resolve(files.folder())).doesNotExist();
   }
 
   @Test
-  void anUnsentFile_thatTheJobMakesReadable_isNotCollected() throws Exception {
-    Files.setPosixFilePermissions(write("unsent", ""), Set.of());
+  @Tag("slow")
+  void aJob_mayLetGitRefreshItsIndex_butFailsIfItChangesTheEntries() throws Exception {
+    var _ = write("tool/main.c", "given");
+    assertThat(job("cd tool && git init -q && git add main.c", "tool").start().waitFor()).isZero();
+    Path index = work.resolve("tool/.git/index");
+    byte[] stale = Files.readAllBytes(index);
+    Files.setLastModifiedTime(work.resolve("tool/main.c"), FileTime.from(Instant.EPOCH));
 
-    assertThat(run("chmod u+rw unsent; touch new")).isZero();
+    assertThat(run("git -C tool diff")).isZero();
+
+    assertThat(Files.readAllBytes(index)).isNotEqualTo(stale);
+    assertThat(refused(job("git -C tool rm -q --cached main.c"))).containsExactly("tool/.git");
+  }
+
+  @Test
+  void aJob_collectsItsFiles_afterItHasEmptiedItsTemporaryFolder(@TempDir Path temporary)
+      throws Exception {
+    var _ = write(".set/a", "given");
+    ProcessBuilder job = job("rm -rf \"$TMPDIR\"; echo >new");
+    job.environment().put("TMPDIR", temporary.toString());
+
+    assertThat(job.start().waitFor()).isZero();
+
+    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("new");
+  }
+
+  @Test
+  void anUnsentFile_thatTheJobReplacesByOneOfEqualSizeAndTime_isCollected() throws Exception {
+    Files.setLastModifiedTime(write("new", "given"), FileTime.from(Instant.EPOCH));
+    Files.setLastModifiedTime(unsent("old"), FileTime.from(Instant.EPOCH));
+
+    assertThat(run("sleep 0.05; chmod u+rw old; cp -p new old")).isZero();
+
+    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("old");
+  }
+
+  @Test
+  void anUnsentFile_thatTheJobMakesReadable_isNotCollected() throws Exception {
+    var _ = unsent("unsent");
+    var _ = unsent(".set/unsent");
+
+    assertThat(run("sleep 0.05; chmod -R u+rw .; touch new")).isZero();
 
     assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("new");
   }
