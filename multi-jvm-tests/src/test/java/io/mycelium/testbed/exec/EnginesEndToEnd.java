@@ -182,20 +182,22 @@ final class EnginesEndToEnd {
         "hidden",
         QUICKLY
             + """
-            echo mine >.mine
+            echo mine >.mine && echo 21 >k21 && echo 31 >k31
+            mkdir .set && touch .set/key .set/tool && chmod +x .set/tool
             cat >Snakefile <<'END'
             rule b:
                 input: "out/a"
                 output: "b"
                 shell: "cat out/.index >{output}"
             rule a:
+                input: ".set/key", ".set/tool"
                 output: "out/a"
-                shell: "echo index >out/.index; touch .done .mine {output}"
+                shell: "echo index >out/.index; touch .done .mine {input} {output}; cp -p k31 k21"
             END
             mycelium engine snakemake-profile profile
             snakemake --profile profile
             test -f .done
-            test "$(cat out/.index .mine b | xargs)" = 'index mine index'
+            test "$(cat out/.index .mine b k21 | xargs)" = 'index mine index 31'
             printf 'rule c:\\n  output: "c"\\n  shell: "mkdir .cache; touch .cache/x c"\\n' >Snakefile
             if snakemake --profile profile >refused 2>&1; then exit 1; fi
             grep -q '|   .cache$' refused
