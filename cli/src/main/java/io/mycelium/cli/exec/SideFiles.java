@@ -67,7 +67,8 @@ record SideFiles(String folder) {
    * <p>Given files share their modification time, so only the change time shows a {@code cp -p}
    * between two of one size. A {@code chmod} or a link sets that time too, so a file is compared
    * with its original; an unsent one has no blocks. Git rewrites its index whenever it finds new
-   * times, so there the entries are compared.
+   * times, so there the entries are compared. A pipe hides failures, so each of the two lists
+   * begins with a dot that must arrive.
    *
    * @param absent the paths in which such files may be lost
    * @param inputs where the job finds the originals
@@ -96,7 +97,10 @@ record SideFiles(String folder) {
         time=$1; shift
         find . \\( %s \\) -prune -o -type f "$@" -exec stat -c "%%b,%%i,%%s,$time,%%n" {} + 2>/dev/null
       }
-      changed() { { printf '%%s\\n' "$2" "$2"; list "$1" ! -perm 0; } | LC_ALL=C sort | LC_ALL=C uniq -u; }
+      changed() {
+        { printf '%%s\\n' "$2" "$2"; list "$1" ! -perm 0; stat -c ,,,,%%n .; } | LC_ALL=C sort | LC_ALL=C uniq -u
+      }
+      is_complete() { read -r first && read -r second && test "$first$second" = ..; }
       entries() { GIT_INDEX_FILE=$1 git --git-dir="${file%%/index}" ls-files --stage 2>/dev/null; }
       is_given() {
         test -f "$1" || return
@@ -126,7 +130,7 @@ record SideFiles(String folder) {
       %s
       ) || exit
       refused=$({ changed %%y "$_modified"; changed %%z "$_changed" | grep -av '^0,'; } |
-        cut -d, -f5- | LC_ALL=C sort -u | collect) && test -z "$refused" && exit
+        cut -d, -f5- | LC_ALL=C sort | { is_complete && LC_ALL=C uniq | collect; }) && test -z "$refused" && exit
       rm -rf "%5$s"
       test -z "$refused" || printf '%%s\\n' "%6$s" "$refused" | uniq | head -n 30 >&2
       exit 1

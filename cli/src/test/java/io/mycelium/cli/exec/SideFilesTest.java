@@ -193,6 +193,18 @@ final class SideFilesTest {
     assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("new");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"stat", "sort", "uniq", "cut"})
+  void aJob_fails_ifAToolThatListsItsFilesFails(String tool, @TempDir Path bin) throws Exception {
+    Files.setPosixFilePermissions(
+        Files.writeString(bin.resolve(tool), "#!/bin/sh\nexit 2\n"),
+        PosixFilePermissions.fromString("rwx------"));
+    ProcessBuilder job = job("echo >new");
+    job.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
+
+    assertThat(job.start().waitFor()).isOne();
+  }
+
   @Test
   void anUnsentFile_thatTheJobReplacesByOneOfEqualSizeAndTime_isCollected() throws Exception {
     Files.setLastModifiedTime(write("new", "given"), FileTime.from(Instant.EPOCH));
