@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real start-up cache, made in the background of a first {@code up}. */
+/** A real start-up cache, made in the background of a first {@code up}, without bubblewrap. */
 @Tag("startup-cache")
 @SuppressWarnings("NullAway.Init")
 final class StartupCacheEndToEnd {

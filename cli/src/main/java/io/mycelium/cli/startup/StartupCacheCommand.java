@@ -1,6 +1,8 @@
 package io.mycelium.cli.startup;
 
 import io.mycelium.cli.bundle.ProgramFolder;
+import io.mycelium.cli.client.SandboxNotes;
+import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -32,6 +34,9 @@ public final class StartupCacheCommand implements Callable<Integer> {
   /** Enough items that the JVM records profiles of the methods that run once for each. */
   private static final int JOB_ITEMS = 600;
 
+  /** Without a sandbox the job would wait for a node. It runs only the script of this class. */
+  private static final String SETTINGS = "mycelium.programs.sandbox = auto\n";
+
   private static final String PEER = "node-2";
 
   @Spec
@@ -61,7 +66,7 @@ public final class StartupCacheCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
-    try (TemporaryFleet fleet = new TemporaryFleet(program, 2, "")) {
+    try (TemporaryFleet fleet = new TemporaryFleet(program, 2, SETTINGS)) {
       err.println("  two nodes have started");
       fleet.run("get", "nodes");
       fleet.run("describe", "nodes", fleet.node().node());
@@ -73,7 +78,9 @@ public final class StartupCacheCommand implements Callable<Integer> {
       err.println("  they have exchanged components");
       try {
         runJob(fleet);
-        runCommand(fleet);
+        if (hasSandbox(fleet)) {
+          runCommand(fleet);
+        }
         err.println("  they have run a job");
       } catch (RunFailedException e) {
         // A machine that can't run programs still gains from the rest.
@@ -90,6 +97,13 @@ public final class StartupCacheCommand implements Callable<Integer> {
     }
     err.println("  %.0f MB".formatted(Files.size(cache) / MEBI));
     return 0;
+  }
+
+  private static boolean hasSandbox(TemporaryFleet fleet) {
+    return FleetDirectory.open(fleet.data())
+        .flatMap(here -> SandboxNotes.remedy(here, TemporaryFleet.NODE))
+        .orElse("")
+        .isEmpty();
   }
 
   /** Runs a program over small files, as the first job of most users does. */
