@@ -1,10 +1,12 @@
 package io.mycelium.cli.fleet;
 
+import com.typesafe.config.Config;
 import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.machine.warden.OwnProgram.MachineKind;
 import io.mycelium.machine.warden.WardenClient;
@@ -21,10 +23,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Starts a warden in a process of its own and waits until all its nodes are ready. */
 final class DetachedWarden {
-  private static final Duration READY_LIMIT = Duration.ofMinutes(2);
+  /** The time for the JVMs and the journal to start, before a node's own limit applies. */
+  private static final Duration LEAD = Duration.ofMinutes(1);
+
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
   private static final long POLL_MS = 25;
   private static final String ERROR = "mycelium: ";
@@ -32,6 +37,7 @@ final class DetachedWarden {
   private final WardenProgram.Settings settings;
   private final boolean adopting;
   private final Path data;
+  private @Nullable Duration readyLimit;
 
   /**
    * A warden that has not been started.
@@ -140,10 +146,10 @@ final class DetachedWarden {
 
   private void awaitReady(Process process, Log log, FleetReport report)
       throws InterruptedException {
-    long end = System.nanoTime() + READY_LIMIT.toNanos();
+    long progressed = System.nanoTime();
     long ready = 0;
     long read = 0;
-    while (System.nanoTime() - end < 0) {
+    while (!isTooLong(Duration.ofNanos(System.nanoTime() - progressed))) {
       Optional<WardenState> state =
           WardenClient.find(data)
               .map(WardenClient::state)
@@ -157,7 +163,7 @@ final class DetachedWarden {
           // progress with either restarts the time limit.
           read = readNow;
           ready = now;
-          end = System.nanoTime() + READY_LIMIT.toNanos();
+          progressed = System.nanoTime();
         }
         if (FleetReport.isComplete(state.get())) {
           FleetReport.requireOneRunning(state.get());
@@ -173,8 +179,21 @@ final class DetachedWarden {
     }
     fail(
         process,
-        "no further node became ready within %d s; see %s/nodes/*/node.log"
-            .formatted(READY_LIMIT.toSeconds(), data));
+        "no further node became ready within %d s; see %s/nodes/*/node.log. On a slow machine, raise mycelium.start-limit in %s"
+            .formatted(readyLimit().toSeconds(), data, data.resolve(FleetDirectory.OPERATOR_FILE)));
+  }
+
+  /** Only a slow start spends time on reading the settings. */
+  private boolean isTooLong(Duration wait) {
+    return wait.compareTo(LEAD) > 0 && wait.compareTo(readyLimit()) > 0;
+  }
+
+  private Duration readyLimit() {
+    if (readyLimit == null) {
+      Config config = OperatorFile.read(data.resolve(FleetDirectory.OPERATOR_FILE));
+      readyLimit = LEAD.plus(config.getDuration("mycelium.start-limit"));
+    }
+    return readyLimit;
   }
 
   /** A number that rises while the nodes read the release log. */
