@@ -134,7 +134,9 @@ final class FleetStatus {
     for (JsonNode item : items) {
       InstanceFacts.Summary instance = Answers.facts(item, InstanceFacts.Summary.class);
       boolean leaked = instance.leaked() > 0;
-      if (leaked || Set.of("failed", "quarantined").contains(instance.bundle())) {
+      // The loss of a node fails its downloads, and a removed node never repeats them.
+      boolean isGone = instance.lostIncarnation() >= Math.max(1, instance.incarnation());
+      if (!isGone && (leaked || Set.of("failed", "quarantined").contains(instance.bundle()))) {
         problem(
             "%s: see 'mycelium describe instance %s'"
                 .formatted(

@@ -51,6 +51,24 @@ final class FleetStatusTest {
   }
 
   @Test
+  void aFailedBundle_isAProblem_unlessItsNodeIsGone() throws IOException {
+    FleetStatus status = new FleetStatus();
+
+    status.instances(
+        Json.MAPPER.readTree(
+            """
+            [{"name": "gone/web", "facts": {"bundle": "failed", "incarnation": 1, "lost-incarnation": 1}},
+             {"name": "back/web", "facts": {"bundle": "failed", "incarnation": 2, "lost-incarnation": 1}},
+             {"name": "here/web", "facts": {"bundle": "failed", "incarnation": 1, "lost-incarnation": 0}}]
+            """));
+
+    assertThat(status.problems())
+        .containsExactly(
+            "a bundle is failed: see 'mycelium describe instance back/web'",
+            "a bundle is failed: see 'mycelium describe instance here/web'");
+  }
+
+  @Test
   void offlineWorker_failsOnlyStrictly() {
     FleetStatus status = new FleetStatus();
     status.localNode("a", "up", "", "");
