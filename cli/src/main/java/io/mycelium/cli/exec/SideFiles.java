@@ -95,10 +95,10 @@ record SideFiles(String folder) {
     return """
       list() {
         time=$1; shift
-        find . \\( %s \\) -prune -o -type f "$@" -exec stat -c "%%b,%%i,%%s,$time,%%n" {} + 2>/dev/null
+        find . \\( %s \\) -prune -o \\( "$@" \\) -exec stat -c "%%b,%%i,%%s,$time,%%n" {} + 2>/dev/null
       }
       changed() {
-        { printf '%%s\\n' "$2" "$2"; list "$1" ! -perm 0; stat -c ,,,,%%n .; } | LC_ALL=C sort | LC_ALL=C uniq -u
+        { printf '%%s\\n' "$2" "$2"; list "$1" -path . -o -type f ! -perm 0; } | LC_ALL=C sort | LC_ALL=C uniq -u
       }
       is_complete() { read -r first && read -r second && test "$first$second" = ..; }
       entries() { GIT_INDEX_FILE=$1 git --git-dir="${file%%/index}" ls-files --stage 2>/dev/null; }
@@ -125,11 +125,11 @@ record SideFiles(String folder) {
           esac
         done
       }
-      _modified=$(list %%y) _changed=$(list %%z)
+      _modified=$(list %%y -type f) _changed=$(list %%z -type f)
       (
       %s
       ) || exit
-      refused=$({ changed %%y "$_modified"; changed %%z "$_changed" | grep -av '^0,'; } |
+      refused=$({ changed %%y "$_modified"; changed %%z "$_changed" | grep -av '^0,.*/'; } |
         cut -d, -f5- | LC_ALL=C sort | { is_complete && LC_ALL=C uniq | collect; }) && test -z "$refused" && exit
       rm -rf "%5$s"
       test -z "$refused" || printf '%%s\\n' "%6$s" "$refused" | uniq | head -n 30 >&2

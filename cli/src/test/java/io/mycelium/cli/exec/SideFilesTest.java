@@ -194,7 +194,7 @@ final class SideFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"stat", "sort", "uniq", "cut"})
+  @ValueSource(strings = {"find", "stat", "sort", "uniq", "cut"})
   void aJob_fails_ifAToolThatListsItsFilesFails(String tool, @TempDir Path bin) throws Exception {
     Files.setPosixFilePermissions(
         Files.writeString(bin.resolve(tool), "#!/bin/sh\nexit 2\n"),
