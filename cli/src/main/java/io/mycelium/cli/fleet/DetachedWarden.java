@@ -1,12 +1,10 @@
 package io.mycelium.cli.fleet;
 
-import com.typesafe.config.Config;
 import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeFolders;
-import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.machine.warden.OwnProgram.MachineKind;
 import io.mycelium.machine.warden.WardenClient;
@@ -190,8 +188,7 @@ final class DetachedWarden {
 
   private Duration readyLimit() {
     if (readyLimit == null) {
-      Config config = OperatorFile.read(data.resolve(FleetDirectory.OPERATOR_FILE));
-      readyLimit = LEAD.plus(config.getDuration("mycelium.start-limit"));
+      readyLimit = LEAD.plus(SettingsCheck.longestStartLimit(data).orElse(LEAD));
     }
     return readyLimit;
   }

@@ -22,6 +22,7 @@ import io.mycelium.machine.settings.TlsListener;
 import io.mycelium.persistence.JournalSettings;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -59,6 +60,14 @@ final class SettingsCheck {
         | NoSuchAlgorithmException e) {
       return Optional.of(Durations.inMessage(OperatorWords.of(e)));
     }
+  }
+
+  /** The longest start limit of a directory's nodes; empty if their settings are wrong. */
+  static Optional<Duration> longestStartLimit(Path root) {
+    return FleetDirectory.open(root).filter(_ -> problem(root).isEmpty()).stream()
+        .flatMap(fleet -> fleet.nodeIds().keySet().stream().map(name -> ofNode(fleet, name)))
+        .map(config -> NodeSettings.from(config).startLimit())
+        .max(Duration::compareTo);
   }
 
   /** The settings of one node. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +55,17 @@ final class SettingsCheckTest {
           .contains(wrong.replaceAll(".*\\.| = .*", ""));
     }
     assertThat(problem("mycelium {")).isPresent();
+  }
+
+  @Test
+  void startLimit_isThatOfTheNode_andUnknownIfASettingIsWrong() throws IOException {
+    found();
+
+    assertThat(problem("mycelium.nodes.node-1.start-limit = 7m")).isEmpty();
+    assertThat(SettingsCheck.longestStartLimit(root)).contains(Duration.ofMinutes(7));
+
+    assertThat(problem("mycelium {")).isPresent();
+    assertThat(SettingsCheck.longestStartLimit(root)).isEmpty();
   }
 
   @Test
