@@ -18,6 +18,7 @@ import io.mycelium.fleet.routes.InstanceFacts;
 import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -134,9 +135,9 @@ final class FleetStatus {
     for (JsonNode item : items) {
       InstanceFacts.Summary instance = Answers.facts(item, InstanceFacts.Summary.class);
       boolean leaked = instance.leaked() > 0;
-      // The loss of a node fails its downloads, and a removed node never repeats them.
+      // A removed node never repeats a failed load.
       boolean isGone = instance.lostIncarnation() >= Math.max(1, instance.incarnation());
-      if (!isGone && (leaked || Set.of("failed", "quarantined").contains(instance.bundle()))) {
+      if (!isGone && (leaked || hasBadBundle(instance))) {
         problem(
             "%s: see 'mycelium describe instance %s'"
                 .formatted(
@@ -144,6 +145,22 @@ final class FleetStatus {
                     Answers.name(item)));
       }
     }
+  }
+
+  /**
+   * A download that the end of its node has interrupted is failed, with no pause before the next.
+   */
+  private static boolean hasBadBundle(InstanceFacts.Summary instance) {
+    return switch (instance.bundle()) {
+      case "quarantined" -> true;
+      case "failed" ->
+          instance.bundles().stream()
+              .noneMatch(
+                  each ->
+                      each.version().equals(instance.version())
+                          && Instant.EPOCH.equals(each.retryAt()));
+      default -> false;
+    };
   }
 
   void tasks(JsonNode items) {

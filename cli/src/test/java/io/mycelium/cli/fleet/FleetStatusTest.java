@@ -51,7 +51,7 @@ final class FleetStatusTest {
   }
 
   @Test
-  void aFailedBundle_isAProblem_unlessItsNodeIsGone() throws IOException {
+  void aFailedBundle_isAProblem_unlessItsNodeIsGoneOrARestartHasInterruptedIt() throws IOException {
     FleetStatus status = new FleetStatus();
 
     status.instances(
@@ -59,6 +59,8 @@ final class FleetStatusTest {
             """
             [{"name": "gone/web", "facts": {"bundle": "failed", "incarnation": 1, "lost-incarnation": 1}},
              {"name": "back/web", "facts": {"bundle": "failed", "incarnation": 2, "lost-incarnation": 1}},
+             {"name": "restarted/web", "facts": {"bundle": "failed", "version": "1.0.0", "incarnation": 2,
+               "bundles": [{"version": "1.0.0", "state": "failed", "retry-at": "1970-01-01T00:00:00Z"}]}},
              {"name": "here/web", "facts": {"bundle": "failed", "incarnation": 1, "lost-incarnation": 0}}]
             """));
 
