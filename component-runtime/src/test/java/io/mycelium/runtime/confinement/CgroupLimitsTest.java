@@ -51,7 +51,7 @@ class CgroupLimitsTest {
     Path said = directory.resolve("said");
     Process kernel =
         new ProcessBuilder(
-                KERNEL.toString(),
+                Path.of("../scripts/user-mode-linux").toRealPath().toString(),
                 "mem=768M",
                 "rootfstype=hostfs",
                 "ro",
