@@ -1,4 +1,4 @@
-// Lets user-mode Linux before 6.13 run on processors with AMX. It writes only the registers that it
+// Lets user-mode Linux 6.1 run on processors with AMX. It writes only the registers that it
 // knows, up to AVX-512, and the host refuses a partial set. This ptrace adds the current others.
 #define _GNU_SOURCE
 #include <dlfcn.h>

@@ -147,9 +147,7 @@ final class FleetStatus {
     }
   }
 
-  /**
-   * A download that the end of its node has interrupted is failed, with no pause before the next.
-   */
+  /** A retry time of zero marks a download that failed only because its node stopped. */
   private static boolean hasBadBundle(InstanceFacts.Summary instance) {
     return switch (instance.bundle()) {
       case "quarantined" -> true;
