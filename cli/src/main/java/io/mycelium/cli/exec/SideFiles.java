@@ -50,6 +50,10 @@ record SideFiles(String folder) {
       "the job has written hidden folders or likely secrets, which don't come back because viewers of the fleet could read them."
           + " Declare each as an output, delete it in the rule, or add '--without PATH' to the profile's script 'submit':";
 
+  private static final String UNSENT_REFUSAL =
+      "the job has replaced or made readable files that were not sent to it, so it may have read zeros."
+          + " Declare each in the rule, leave it alone, or add '--without PATH' to the profile's script 'submit':";
+
   static SideFiles inNewFolder() {
     return new SideFiles(PREFIX + UUID.randomUUID().toString().substring(0, 8));
   }
@@ -62,7 +66,8 @@ record SideFiles(String folder) {
    * The job's commands, and around them those that collect its files. They leave out the declared
    * paths and the files without permissions that stand for unsent ones. Since viewers can read
    * outputs, likely secrets can't come back, nor can hidden folders, where tools keep their logins.
-   * The job fails for those.
+   * The job fails for those, and for an unsent file that it has made readable, which it may have
+   * taken for the real one.
    *
    * <p>Given files share their modification time, so only the change time shows a {@code cp -p}
    * between two of one size. A {@code chmod} or a link sets that time too, so a file is compared
@@ -125,10 +130,13 @@ record SideFiles(String folder) {
           esac
         done
       }
-      _modified=$(list %%y -type f) _changed=$(list %%z -type f)
+      names() { find . \\( %8$s \\) -prune -o -type f "$@" -print 2>/dev/null | cut -c3-; }
+      _modified=$(list %%y -type f) _changed=$(list %%z -type f) _unsent=$(names -perm 0 -size +0)
       (
       %s
       ) || exit
+      opened=$({ printf '%%s\\n' "$_unsent"; names -perm -400; } | LC_ALL=C sort | LC_ALL=C uniq -d)
+      test -z "$opened" || { printf '%%s\\n' "%9$s" "$opened" | head -n 30 >&2; exit 1; }
       refused=$({ changed %%y "$_modified"; changed %%z "$_changed" | grep -av '^0,.*/'; } |
         cut -d, -f5- | LC_ALL=C sort | { is_complete && LC_ALL=C uniq | collect; }) && test -z "$refused" && exit
       rm -rf "%5$s"
@@ -142,7 +150,9 @@ record SideFiles(String folder) {
             script,
             folder,
             REFUSAL,
-            Invocation.quoted(inputs.toString()));
+            Invocation.quoted(inputs.toString()),
+            records,
+            UNSENT_REFUSAL);
   }
 
   /**

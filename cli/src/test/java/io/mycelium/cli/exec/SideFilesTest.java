@@ -205,22 +205,31 @@ final class SideFilesTest {
     assertThat(job.start().waitFor()).isOne();
   }
 
-  @Test
-  void anUnsentFile_thatTheJobReplacesByOneOfEqualSizeAndTime_isCollected() throws Exception {
-    Files.setLastModifiedTime(write("new", "given"), FileTime.from(Instant.EPOCH));
-    Files.setLastModifiedTime(unsent("old"), FileTime.from(Instant.EPOCH));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "chmod -R u+rw .; cat \"$f\" >copy",
+        "chmod u+rw \"$f\"; echo more >>\"$f\"",
+        "rm -f \"$f\"; echo other >\"$f\""
+      })
+  void aJob_fails_ifItMakesAnUnsentFileReadable_orReplacesIt(String script) throws Exception {
+    for (String name : List.of("a b", ".set/unsent", "logs/unsent")) {
+      Path unsent = unsent(name);
 
-    assertThat(run("sleep 0.05; chmod u+rw old; cp -p new old")).isZero();
+      assertThat(refused(job("f='" + name + "'; " + script))).containsExactly(name);
 
-    assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("old");
+      assertThat(work.resolve(files.folder())).doesNotExist();
+      Files.delete(unsent);
+    }
   }
 
   @Test
-  void anUnsentFile_thatTheJobMakesReadable_isNotCollected() throws Exception {
+  void anUnsentFile_thatStaysUnreadableOrIsEmpty_isNotCollected() throws Exception {
     var _ = unsent("unsent");
     var _ = unsent(".set/unsent");
+    Files.setPosixFilePermissions(write(".gitkeep", ""), Set.of());
 
-    assertThat(run("sleep 0.05; chmod -R u+rw .; touch new")).isZero();
+    assertThat(run("sleep 0.05; chmod -R g+rw .; chmod u+r .gitkeep; touch new")).isZero();
 
     assertThat(work.resolve(files.folder()).toFile().list()).containsExactly("new");
   }

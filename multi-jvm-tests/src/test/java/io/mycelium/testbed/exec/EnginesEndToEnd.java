@@ -128,21 +128,26 @@ final class EnginesEndToEnd {
         "covered",
         QUICKLY
             + """
-            mkdir extra && echo small >extra/small.txt && seq 300000 >extra/large.txt
+            mkdir extra && echo small >extra/small.txt && seq 300000 >extra/large.txt && touch extra/.gitkeep
             cat >Snakefile <<'END'
             FOUND = sorted(glob_wildcards("extra/{name}.txt").name)
             rule a:
                 output: "a"
-                shell: "echo {FOUND} $(cat extra/small.txt) | tee extra/new >{output}; chmod -R u+rw extra"
+                shell: "echo {FOUND} $(cat extra/small.txt) | tee extra/new >{output}; chmod -R g+rw extra"
             rule b:
                 output: "b"
-                shell: "chmod u+rw extra/large.txt; echo more | tee -a extra/large.txt >{output}"
+                shell: "chmod -R u+rw extra; cksum extra/large.txt >{output}"
+            rule c:
+                output: "c"
+                shell: "rm -f extra/.gitkeep; echo more | tee extra/.gitkeep >{output}"
             END
             mycelium engine snakemake-profile profile -- --log extra
-            exits 1 snakemake --profile profile --keep-going a b
+            exits 1 snakemake --profile profile --keep-going a b c
             test "$(cat a)" = 'large small small'
             cmp a extra/new
-            grep 'has written extra/large.txt, which was not sent' .snakemake/log/*.log
+            grep -A1 'files that were not sent' .snakemake/log/*.log | grep extra/large.txt
+            grep 'has written extra/.gitkeep, which was not sent' .snakemake/log/*.log
+            test ! -e b -a ! -s extra/.gitkeep
             seq 300000 | cmp - extra/large.txt
             """);
   }
