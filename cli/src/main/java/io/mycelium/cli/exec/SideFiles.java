@@ -51,7 +51,7 @@ record SideFiles(String folder) {
           + " Declare each as an output, delete it in the rule, or add '--without PATH' to the profile's script 'submit':";
 
   private static final String UNSENT_REFUSAL =
-      "the job has replaced or made readable files that were not sent to it, so it may have read zeros."
+      "the job has moved, deleted or made readable files that were not sent to it, so it may have read zeros."
           + " Declare each in the rule, leave it alone, or add '--without PATH' to the profile's script 'submit':";
 
   static SideFiles inNewFolder() {
@@ -66,8 +66,8 @@ record SideFiles(String folder) {
    * The job's commands, and around them those that collect its files. They leave out the declared
    * paths and the files without permissions that stand for unsent ones. Since viewers can read
    * outputs, likely secrets can't come back, nor can hidden folders, where tools keep their logins.
-   * The job fails for those, and for an unsent file that it has made readable, which it may have
-   * taken for the real one.
+   * The job fails for those, and for an unsent file that is readable or gone afterwards, which it
+   * may have taken for the real one.
    *
    * <p>Given files share their modification time, so only the change time shows a {@code cp -p}
    * between two of one size. A {@code chmod} or a link sets that time too, so a file is compared
@@ -135,7 +135,8 @@ record SideFiles(String folder) {
       (
       %s
       ) || exit
-      opened=$({ printf '%%s\\n' "$_unsent"; names -perm -400; } | LC_ALL=C sort | LC_ALL=C uniq -d)
+      closed=$(names ! -perm -400)
+      opened=$(printf '%%s\\n' "$_unsent" "$closed" "$closed" | LC_ALL=C sort | LC_ALL=C uniq -u)
       test -z "$opened" || { printf '%%s\\n' "%9$s" "$opened" | head -n 30 >&2; exit 1; }
       refused=$({ changed %%y "$_modified"; changed %%z "$_changed" | grep -av '^0,.*/'; } |
         cut -d, -f5- | LC_ALL=C sort | { is_complete && LC_ALL=C uniq | collect; }) && test -z "$refused" && exit

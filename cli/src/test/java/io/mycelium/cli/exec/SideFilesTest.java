@@ -210,16 +210,18 @@ final class SideFilesTest {
       strings = {
         "chmod -R u+rw .; cat \"$f\" >copy",
         "chmod u+rw \"$f\"; echo more >>\"$f\"",
+        "chmod u+r \"$f\"; gzip \"$f\"",
+        "mv \"$f\" moved; chmod u+r moved",
         "rm -f \"$f\"; echo other >\"$f\""
       })
-  void aJob_fails_ifItMakesAnUnsentFileReadable_orReplacesIt(String script) throws Exception {
+  void aJob_fails_ifItMakesAnUnsentFileReadable_orRemovesIt(String script) throws Exception {
     for (String name : List.of("a b", ".set/unsent", "logs/unsent")) {
       Path unsent = unsent(name);
 
       assertThat(refused(job("f='" + name + "'; " + script))).containsExactly(name);
 
       assertThat(work.resolve(files.folder())).doesNotExist();
-      Files.delete(unsent);
+      Files.deleteIfExists(unsent);
     }
   }
 
