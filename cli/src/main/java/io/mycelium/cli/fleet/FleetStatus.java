@@ -147,7 +147,10 @@ final class FleetStatus {
     }
   }
 
-  /** A retry time of zero marks a download that failed only because its node stopped. */
+  /**
+   * A download that the end of its node has interrupted is failed, with no pause before the next,
+   * and for the same reason as its slot. A later preheat that fails changes only that reason.
+   */
   private static boolean hasBadBundle(InstanceFacts.Summary instance) {
     return switch (instance.bundle()) {
       case "quarantined" -> true;
@@ -156,7 +159,9 @@ final class FleetStatus {
               .noneMatch(
                   each ->
                       each.version().equals(instance.version())
-                          && Instant.EPOCH.equals(each.retryAt()));
+                          && Instant.EPOCH.equals(each.retryAt())
+                          && instance.slots().stream()
+                              .anyMatch(slot -> slot.detail().equals(each.detail())));
       default -> false;
     };
   }

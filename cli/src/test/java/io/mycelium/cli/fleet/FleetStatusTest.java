@@ -60,13 +60,18 @@ final class FleetStatusTest {
             [{"name": "gone/web", "facts": {"bundle": "failed", "incarnation": 1, "lost-incarnation": 1}},
              {"name": "back/web", "facts": {"bundle": "failed", "incarnation": 2, "lost-incarnation": 1}},
              {"name": "restarted/web", "facts": {"bundle": "failed", "version": "1.0.0", "incarnation": 2,
-               "bundles": [{"version": "1.0.0", "state": "failed", "retry-at": "1970-01-01T00:00:00Z"}]}},
+               "bundles": [{"version": "1.0.0", "state": "failed", "detail": "restarted", "retry-at": "1970-01-01T00:00:00Z"}],
+               "slots": [{"version": "1.0.0", "detail": "restarted"}]}},
+             {"name": "preheated/web", "facts": {"bundle": "failed", "version": "1.0.0", "incarnation": 2,
+               "bundles": [{"version": "1.0.0", "state": "failed", "detail": "no source", "retry-at": "1970-01-01T00:00:00Z"}],
+               "slots": [{"version": "1.0.0", "detail": "restarted"}]}},
              {"name": "here/web", "facts": {"bundle": "failed", "incarnation": 1, "lost-incarnation": 0}}]
             """));
 
     assertThat(status.problems())
         .containsExactly(
             "a bundle is failed: see 'mycelium describe instance back/web'",
+            "a bundle is failed: see 'mycelium describe instance preheated/web'",
             "a bundle is failed: see 'mycelium describe instance here/web'");
   }
 
