@@ -148,8 +148,8 @@ final class FleetStatus {
   }
 
   /**
-   * A download that the end of its node has interrupted is failed, with no pause before the next,
-   * and for the same reason as its slot. A later preheat that fails changes only that reason.
+   * A retry time of zero marks a download that failed only because its node stopped. Its slot has
+   * the same reason, unless a preheat has failed since.
    */
   private static boolean hasBadBundle(InstanceFacts.Summary instance) {
     return switch (instance.bundle()) {
