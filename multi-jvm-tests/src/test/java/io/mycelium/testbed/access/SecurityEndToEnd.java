@@ -144,7 +144,7 @@ final class SecurityEndToEnd {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   void taskRules_holdOnADrainedNode_forRetriesAndResidents() throws IOException {
     verbs.done("task", "submit", "--id", "old", "--component", NETWORK, "--operation", "none");
     verbs.done("wait", "task", "old", "--for", "state=failed");
@@ -168,10 +168,10 @@ final class SecurityEndToEnd {
         .doesNotContain("\"component\":\"" + ENGINE);
   }
 
+  /** Runs before the drain, whose end reaches the other node only with its next gossip. */
   @Test
-  @Order(4)
+  @Order(3)
   void loadRule_unloadsAnIdleSlot_andKeepsItFromOneNode() throws IOException {
-    verbs.done("policy", "clear");
     verbs.done("run", NETWORK, "monitor.sample", "--on", "node-1");
     verbs.done("policy", "set", policy("deny load not-here: node.name == 'node-1'"));
 
@@ -179,6 +179,7 @@ final class SecurityEndToEnd {
     assertThat(verbs.refused("run", NETWORK, "monitor.sample", "--on", "node-1"))
         .contains("rule 'not-here'", "denies this load");
     verbs.done("run", NETWORK, "monitor.sample");
+    verbs.done("policy", "clear");
   }
 
   @Test
@@ -195,7 +196,8 @@ final class SecurityEndToEnd {
         fleet.publisher().key().toString());
     fleet.node("node-1").kill().awaitReady();
 
-    assertThat(verbs.refused("run", NETWORK, "monitor.sample", "--node", "node-1"))
+    assertThat(
+            verbs.refused("run", NETWORK, "monitor.sample", "--node", "node-1", "--timeout", "10"))
         .contains("security-services can't answer", "mycelium policy clear");
     verbs.done("policy", "clear", "--node", "node-1");
     verbs.done("run", NETWORK, "monitor.sample", "--node", "node-1", "--on", "node-1");
