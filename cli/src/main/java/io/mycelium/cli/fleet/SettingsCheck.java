@@ -33,13 +33,9 @@ final class SettingsCheck {
 
   /** The first wrong name or value in the settings of a fleet directory. */
   static Optional<String> problem(Path root) {
-    Path file = root.resolve(FleetDirectory.OPERATOR_FILE);
     try {
-      Config common = OperatorFile.read(file);
-      List<Config> nodes =
-          FleetDirectory.open(root).stream()
-              .flatMap(fleet -> fleet.nodeIds().keySet().stream().map(name -> ofNode(fleet, name)))
-              .toList();
+      Config common = common(root);
+      List<Config> nodes = ofNodes(root);
       for (Config config : nodes.isEmpty() ? List.of(common) : nodes) {
         var _ = NodeSettings.from(config);
         var _ = MemorySettings.from(config);
@@ -64,10 +60,22 @@ final class SettingsCheck {
 
   /** The longest start limit of a directory's nodes; empty if their settings are wrong. */
   static Optional<Duration> longestStartLimit(Path root) {
-    return FleetDirectory.open(root).filter(_ -> problem(root).isEmpty()).stream()
+    if (problem(root).isPresent()) {
+      return Optional.empty();
+    }
+    List<Config> nodes = ofNodes(root);
+    return (nodes.isEmpty() ? List.of(common(root)) : nodes)
+        .stream().map(config -> NodeSettings.from(config).startLimit()).max(Duration::compareTo);
+  }
+
+  private static Config common(Path root) {
+    return OperatorFile.read(root.resolve(FleetDirectory.OPERATOR_FILE));
+  }
+
+  private static List<Config> ofNodes(Path root) {
+    return FleetDirectory.open(root).stream()
         .flatMap(fleet -> fleet.nodeIds().keySet().stream().map(name -> ofNode(fleet, name)))
-        .map(config -> NodeSettings.from(config).startLimit())
-        .max(Duration::compareTo);
+        .toList();
   }
 
   /** The settings of one node. */

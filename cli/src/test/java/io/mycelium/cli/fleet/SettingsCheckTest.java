@@ -83,5 +83,8 @@ final class SettingsCheckTest {
   void settings_beforeTheFirstStart_areReadToo() throws IOException {
     assertThat(SettingsCheck.problem(root)).isEmpty();
     assertThat(problem("mycelium.start-limit = soon")).get().asString().contains("start-limit");
+
+    assertThat(problem("mycelium.start-limit = 7m")).isEmpty();
+    assertThat(SettingsCheck.longestStartLimit(root)).contains(Duration.ofMinutes(7));
   }
 }
